@@ -5,7 +5,9 @@
 protocol: hawserstate
 doc: What a member with its state on disk stores beside the rows, which keep the bytes of the service's own schema.
 
-versions: { 1: { status: frozen, packing: byte, doc: "The first format." } }
+versions:
+  1: { status: frozen, packing: byte, doc: "The first format." }
+  2: { status: draft, packing: byte, doc: "Only for a KeyAnswer with claimsDigest, which needs format 6 of the log." }
 
 frame:
   version: u8
@@ -133,6 +135,7 @@ messages:
         fingerprint: { type: u53, example: 81985529216486, doc: "As in the record Key of a snapshot." }
         index: { type: u53, example: 7, doc: "The entry that applied the command." }
         result: { type: bytes<v32>?, example: { hex: "01 01" }, doc: "Absent if there was none that could be sent." }
+        claimsDigest: { type: u53?, since: 2, example: 81985529216486, doc: "As in the record Key of a snapshot." }
 
     KeyExpiry:
       tag: 2

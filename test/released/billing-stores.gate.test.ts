@@ -57,7 +57,8 @@ describe.each(["stopped", "killed", "backup", "archive"])("billing-%s", (kind) =
     await client.$client.close();
     office.tenant = "globex";
     const other = await office.connect();
-    expect((await other.bill({ cents: 100 }, retry)).id).toBeGreaterThan(content.keys["night"] ?? Infinity);
+    // The key is new in this tenant, and too short for a new key of an anonymous caller.
+    await expect(other.bill({ cents: 100 }, retry)).rejects.toThrow("use a random UUID");
     await other.$client.close();
   });
 });

@@ -6,14 +6,14 @@ import { isLockedTable } from "../shared/locked-tables.ts";
 import { readableError, UnusableResult } from "../shared/refusal.ts";
 import { checkedResult } from "./application-bytes.ts";
 import type { CurrentEntry } from "./current-entry.ts";
-import { hasLeaderScheduling } from "./format-features.ts";
+import { hasKeyClaims, hasLeaderScheduling } from "./format-features.ts";
 import type { JobAttempts } from "./jobs/job-attempts.ts";
 import { extensionIn } from "./jobs/job-extensions.ts";
 import type { JobQueue } from "./jobs/job-queue.ts";
 import type { IdempotencyKeys } from "./keys/idempotency-keys.ts";
 import type { KeyRecord } from "./keys/key-records.ts";
 import type { MachineCalls } from "./machine-calls.ts";
-import { hasSystemTables, migratorOf } from "./migrator.ts";
+import { guardOf, hasSystemTables, migratorOf } from "./migrator.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
 import { RunAnswers } from "./run-answers.ts";
 import type { ServiceState } from "./service-state.ts";
@@ -139,10 +139,14 @@ export class NumberedRequests {
     const owner = session.owner ?? "";
     // The state machine may change the bytes, so they are read first.
     const fingerprint = keys.fingerprintOf(payload);
+    const claimsDigest = this.#claimsDigestOf(session);
     const first = keys.firstAnswer(owner, name, tenant, atUnixMs);
     const skipFault = this.#calls.skipped.faultOfKey(owner, key);
     if (first === "ambiguous") {
       this.#fail(requestId, "KeyReused", answers);
+    } else if (first?.claimsDigest !== undefined && first.claimsDigest !== claimsDigest) {
+      if (this.#hadClaims(session, first)) this.#otherBytes(requestId, payload, first, answers);
+      else this.#fail(requestId, "KeyReused", answers);
     } else if (first?.fingerprint === fingerprint) {
       this.#digest.key(first.index);
       answers.fromKey(requestId, this.#storedAnswer(payload, first), first.index);
@@ -159,8 +163,20 @@ export class NumberedRequests {
       if (answer?.requestId !== requestId || answer.refusal !== undefined) return;
       const expiresAt = Math.min(atUnixMs + keptFor, Number.MAX_SAFE_INTEGER);
       this.#digest.key(index);
-      keys.add({ owner, name, tenant, fingerprint, index, result: answer.result, expiresAt });
+      keys.add({ owner, name, tenant, fingerprint, claimsDigest, index, result: answer.result, expiresAt });
     }
+  }
+
+  #claimsDigestOf({ claims }: SessionInfo): number | undefined {
+    const { machine, service } = this.#parts;
+    return claims === undefined || !hasKeyClaims(service.format) ? undefined : guardOf(machine)?.digestOf?.(claims);
+  }
+
+  /** Whether the key's first command had the caller's claims, in another version of the schema. */
+  #hadClaims({ claims }: SessionInfo, { claimsDigest }: KeyRecord): boolean {
+    const guard = guardOf(this.#parts.machine);
+    if (claims === undefined || guard?.otherTextsOf === undefined) return false;
+    return guard.otherTextsOf(claims).some((text) => guard.digestOf?.(text) === claimsDigest);
   }
 
   #storedAnswer(command: Uint8Array, { result }: KeyRecord): Uint8Array | undefined {
@@ -170,15 +186,17 @@ export class NumberedRequests {
   }
 
   /**
-   * Answers a command whose key was first used with other bytes. Those bytes may be the same command in another version of
-   * the schema. Earlier releases refuse the command even then. Neither answer changes the state, so both cases add the same
-   * digest as those releases do.
+   * Answers a command whose key was first used with other bytes, of the command or of the claims. Those bytes may mean the
+   * same in another version of the schema, which members with other code cannot all tell. Neither answer changes the state, so
+   * both cases add the digest of a refusal, as earlier releases do.
    */
   #otherBytes(requestId: RequestId, payload: Uint8Array, first: KeyRecord, answers: RunAnswers): void {
     const { machine, keys, service } = this.#parts;
     const neededVersion = service.versionForKey(first.index);
     const hadBytes = (bytes: Uint8Array) => keys.fingerprintOf(bytes) === first.fingerprint;
-    const result = migratorOf(machine)?.repetition(payload, { result: first.result, neededVersion, hadBytes });
+    const result = hadBytes(payload)
+      ? { bytes: this.#storedAnswer(payload, first) }
+      : migratorOf(machine)?.repetition(payload, { result: first.result, neededVersion, hadBytes });
     this.#digest.failure("KeyReused");
     if (result === undefined) answers.failed(requestId, "KeyReused");
     else answers.fromKey(requestId, result.bytes, first.index);

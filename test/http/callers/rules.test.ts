@@ -25,12 +25,12 @@ describe("calls", () => {
     expect(machine.tables.notes.size).toBe(1);
   });
 
-  test("a key belongs to its owner, whatever the claims are", async () => {
+  test("a key belongs to its owner, and answers only the claims of its first command", async () => {
     const { machine, as } = await begin();
     const add = async (user: string, role: string) =>
       (await as(user, role)).submit({ type: "Add", kind: "Mail" }, { idempotencyKey: "k" });
     await add("ann", "boss");
-    await add("ann", "clerk");
+    await expect(add("ann", "clerk")).rejects.toMatchObject({ code: "ERR_IDEMPOTENCY_KEY_REUSED" });
     expect(machine.jobs()).toHaveLength(1);
     await add("bob", "boss");
     expect(machine.jobs()).toHaveLength(2);

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { request } from "node:http";
 import { type ConnectOptions, connect } from "hawser/client";
@@ -124,6 +125,45 @@ describe("an idempotency key", () => {
     const back = await restart(without);
     expect([await back.add("ann.acme", "one"), await back.add("ann.acme", "both")]).toEqual(["2 for ann of acme", 422]);
     expect(await (await restart()).add("ann.globex", "both")).toBe("4 for ann of globex");
+  });
+
+  test.each(["memory", "disk"] as const)(
+    "answers no other claims without tenantOf, with the state in %s",
+    async (state) => {
+      const restart = onDisk();
+      const own = { ...without, stateStorage: state };
+      const first = await restart(own);
+      expect([await first.add("ann.acme", "k"), await first.add("ann.globex", "k")]).toEqual([
+        "1 for ann of acme",
+        422,
+      ]);
+      const { add } = await restart(own);
+      const answers = [await add("ann.globex", "k"), await add("ann", "k"), await add("ann.acme", "k")];
+      expect(answers).toEqual([422, 422, "1 for ann of acme"]);
+      expect(await add("ann.globex", "other")).toBe("2 for ann of globex");
+    },
+  );
+
+  test("answers no other claims of the same tenant", async () => {
+    const { add } = await start({ stateMachine: counter(built, { tenantOf: () => "one" }) });
+    expect([await add("ann.admin", "k"), await add("ann.guest", "k")]).toEqual(["1 for ann of admin", 422]);
+  });
+
+  test("of an anonymous caller must be too long to guess, on a server and in hawser/testing", async () => {
+    const open = () => counter(built, { caller: () => ({}) });
+    await using server = await startServer({
+      ...{ memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport() {} },
+      stateMachine: open(),
+    });
+    await using client = await connect({ members: { a: server.address }, codec });
+    const session = await (await testService(open, { codec })).session();
+    for (const caller of [client, session]) {
+      for (const idempotencyKey of ["order 1", "hawser-ttl-120s:order-12"])
+        await expect(caller.submit(ADD, { idempotencyKey })).rejects.toThrow("use a random UUID");
+      expect(await caller.submit(ADD, { idempotencyKey: randomUUID() })).toMatchObject({
+        text: "1 for nobody of none",
+      });
+    }
   });
 
   test("counts against its tenant's quota after a restart, whichever users return", async () => {

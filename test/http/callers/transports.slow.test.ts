@@ -220,10 +220,10 @@ test("access that is taken away ends on every transport", async () => {
   }
   const [unauthorized, forbidden] = ["ERR_UNAUTHORIZED", "ERR_FORBIDDEN"];
 
-  // A role changes: the session and the idempotency key stay the caller's own.
+  // A role changes: the session stays the caller's own, and the idempotency key keeps its answer from the new role.
   const deposit = { type: "Deposit", ...ann, amount: 7n };
   const admin = doors.map((door) => enter(door, "admin", listed("admin")));
-  const first = await Promise.all(admin.map((one, index) => one.command(deposit, `key-${index}`)));
+  await Promise.all(admin.map((one, index) => one.command(deposit, `key-${index}`)));
   expect(await ends("admin", listed("admin"), () => reload({ admin: claimsOf.bob }))).toEqual([
     unauthorized,
     forbidden,
@@ -234,7 +234,8 @@ test("access that is taken away ends on every transport", async () => {
     forbidden,
     forbidden,
   ]);
-  expect(await Promise.all(admin.map((one, index) => one.command(deposit, `key-${index}`)))).toEqual(first);
+  const retries = admin.map((one, index) => one.command(deposit, `key-${index}`).catch(codeOf));
+  expect(await Promise.all(retries)).toEqual(doors.map(() => "ERR_IDEMPOTENCY_KEY_REUSED"));
 
   // Lines leave the files, also that of a worker with an open poll.
   const poll = enter("http", "worker", listed("worker")).call("work/Ship?waitMs=60000").catch(codeOf);

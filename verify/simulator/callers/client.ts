@@ -269,7 +269,7 @@ export class CallerClient extends SessionProcess {
     this.#open.delete(call);
     this.world.count(`callers: command ${effect.type === "resolve" ? "answered" : `ended with ${effect.error.code}`}`);
     if (effect.type === "resolve")
-      this.world.oracle.resolved(open.command, (open.caller ?? this.#connectedAs) as Caller);
+      this.world.oracle.resolved(open.command, call.requestId, (open.caller ?? this.#connectedAs) as Caller);
     else if (effect.error instanceof RequestError)
       this.world.oracle.rejected(open.command, call.requestId, open.since, effect.error);
   }

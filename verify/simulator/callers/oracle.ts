@@ -1,6 +1,7 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { ClientMessage, ServerMessage } from "../../../generated/protocol/messages.ts";
 import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
+import { hasKeyClaims } from "../../../runtime/protocol/replicated/format-features.ts";
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { RequestError } from "../../../runtime/protocol/shared/errors.ts";
 import type { MemberProcess } from "../member-process.ts";
@@ -39,6 +40,8 @@ export class CallerOracle implements SessionOracle {
   readonly #hasTenants: boolean;
   /** The applied commands, by `#nameOf`. */
   readonly #applied = new Set<string>();
+  /** The claims with which each of them was applied, as JSON, if the log's format binds keys to their claims. */
+  readonly #claimsOfApplied = new Map<string, string>();
   /** The tenant in which each client has sent its first request. A process that restarts is a new client. */
   readonly #tenantOfClient = new WeakMap<object, number>();
   /** The rows before each command that was applied, oldest first, and the present ones. */
@@ -134,9 +137,16 @@ export class CallerOracle implements SessionOracle {
     });
   }
 
-  resolved({ serial }: Act, caller: Caller): void {
+  resolved({ serial }: Act, requestId: number | undefined, caller: Caller): void {
     const name = this.#nameOf(serial, caller);
     check(this.#applied.has(name), "honest outcome", () => `${name} has a result, and was never applied`);
+    const senders = this.#sendersOf(serial, requestId);
+    const hasOwnClaims = senders.length === 0 || senders.some((sender) => !this.#hasOtherClaims(serial, sender));
+    check(
+      hasOwnClaims,
+      "keys by owner",
+      () => `${JSON.stringify(senders)} gets the result of ${name} for other claims`,
+    );
   }
 
   /**
@@ -144,14 +154,26 @@ export class CallerOracle implements SessionOracle {
    * of the call. A repeated command must be checked anew, even if its key was forbidden before.
    */
   rejected(command: Act, requestId: number | undefined, since: number, error: RequestError): void {
-    check(error.code !== "ERR_IDEMPOTENCY_KEY_REUSED", "keys by owner", () => {
+    const senders = this.#sendersOf(command.serial, requestId);
+    const hasOtherClaims = senders.some((sender) => this.#hasOtherClaims(command.serial, sender));
+    check(error.code !== "ERR_IDEMPOTENCY_KEY_REUSED" || hasOtherClaims, "keys by owner", () => {
       return `a repetition of command ${command.serial} counts as another command`;
     });
     if (error.code !== "ERR_FORBIDDEN") return;
-    const senders = this.#senders.get(command.serial)?.filter((sender) => sender.requestId === requestId) ?? [];
     const meanwhile = this.#history.slice(since - 1);
-    const hasCause = senders.some(({ caller }) => meanwhile.some((rows) => !isAllowed(caller, command, rows)));
+    const hasCause = senders.some((caller) => meanwhile.some((rows) => !isAllowed(caller, command, rows)));
     check(hasCause, "allowed calls pass", () => `command ${command.serial} is forbidden to ${JSON.stringify(senders)}`);
+  }
+
+  #sendersOf(serial: number, requestId: number | undefined): readonly Caller[] {
+    return (this.#senders.get(serial) ?? [])
+      .filter((sender) => sender.requestId === requestId)
+      .map(({ caller }) => caller);
+  }
+
+  #hasOtherClaims(serial: number, caller: Caller): boolean {
+    const first = this.#claimsOfApplied.get(this.#nameOf(serial, caller));
+    return first !== undefined && first !== JSON.stringify(caller.claims);
   }
 
   #acted(command: Act, caller: Caller): void {
@@ -166,6 +188,8 @@ export class CallerOracle implements SessionOracle {
       () => `command ${serial} is applied again, for ${name}`,
     );
     this.#applied.add(this.#nameOf(serial, caller));
+    if (hasKeyClaims(this.replicated.service.format))
+      this.#claimsOfApplied.set(this.#nameOf(serial, caller), JSON.stringify(caller.claims));
     this.#history.push(rowsAfter(command, this.rows));
   }
 

@@ -114,6 +114,13 @@ const bugs: readonly Mutation[] = [
     mutated: "",
   },
   {
+    name: "key-answers-other-claims",
+    doc: "a key gives its answer to a caller whose claims have changed",
+    file: "replicated/numbered-requests.ts",
+    original: "this.#hadClaims(session, first))",
+    mutated: "first)",
+  },
+  {
     name: "snapshot-without-tenants",
     doc: "a snapshot loses the tenants of keys",
     file: "replicated/keys/idempotency-keys.ts",

@@ -8,6 +8,8 @@ export interface KeyRecord {
   /** Absent if the service had no tenants when the key was stored. */
   readonly tenant?: string | undefined;
   readonly fingerprint: number;
+  /** `Guard.digestOf` the caller's claims. Absent if it had none, or if the key is older than format 6 of the log. */
+  readonly claimsDigest?: number | undefined;
   /** The entry that applied the command. */
   readonly index: number;
   /** Absent if the command had no result that could be sent. */
@@ -85,12 +87,13 @@ export class KeyRecords {
   readonly #open = new Map<number, Block>();
 
   add(name: ScopedName, record: KeyRecord): KeyAddress {
-    const { fingerprint, index, result, expiresAt } = record;
+    const { fingerprint, claimsDigest = NO_CLAIMS, index, result, expiresAt } = record;
     const timeClass = Math.clz32(askedSecondsOf(record.name) ?? 0);
     const block = this.#blockFor(NAME + name.length + (result?.length ?? 0), timeClass);
     const { bytes, view, used: at } = block;
     view.setFloat64(at + EXPIRES_AT, expiresAt, true);
     view.setFloat64(at + FINGERPRINT, fingerprint, true);
+    view.setFloat64(at + CLAIMS_DIGEST, claimsDigest, true);
     view.setFloat64(at + INDEX, index, true);
     view.setUint32(at + NAME_LENGTH, name.length, true);
     view.setInt32(at + RESULT_LENGTH, result?.length ?? -1, true);
@@ -116,11 +119,13 @@ export class KeyRecords {
     const nameEnd = at + NAME + view.getUint32(at + NAME_LENGTH, true);
     const resultLength = view.getInt32(at + RESULT_LENGTH, true);
     const { owner, name, tenant } = partsOfScoped(textOf(bytes, at + NAME, nameEnd));
+    const claimsDigest = view.getFloat64(at + CLAIMS_DIGEST, true);
     return {
       owner,
       name,
       tenant,
       fingerprint: view.getFloat64(at + FINGERPRINT, true),
+      claimsDigest: claimsDigest === NO_CLAIMS ? undefined : claimsDigest,
       index: view.getFloat64(at + INDEX, true),
       result: resultLength < 0 ? undefined : bytes.subarray(nameEnd, nameEnd + resultLength),
       expiresAt: view.getFloat64(at + EXPIRES_AT, true),
@@ -223,6 +228,7 @@ function textOf(bytes: Uint8Array, start: number, end: number): string {
   return String.fromCharCode(...codes);
 }
 
+const NO_CLAIMS = -1;
 const WIDE = 0xff;
 /** Above the length of any owner. */
 const TENANT_MARK = 0x8000;
@@ -239,4 +245,5 @@ const INDEX = 16;
 const POSITION = 24;
 const NAME_LENGTH = 28;
 const RESULT_LENGTH = 32;
-const NAME = 36;
+const CLAIMS_DIGEST = 36;
+const NAME = 44;

@@ -14,6 +14,10 @@ export function askedSecondsOf(name: string): number | undefined {
   return name.startsWith(PREFIX) && ASKS.test(name) ? Number.parseInt(name.slice(PREFIX.length), 10) : undefined;
 }
 
+export function withoutTimePrefix(name: string): string {
+  return name.replace(ASKS, "");
+}
+
 const PREFIX = "hawser-ttl-";
 const ASKS = /^hawser-ttl-[1-9]\d{0,8}s:/;
 /**

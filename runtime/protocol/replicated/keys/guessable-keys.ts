@@ -1,0 +1,14 @@
+import { withoutTimePrefix } from "./key-time.ts";
+
+/**
+ * Why a service with access rules refuses the idempotency key of a caller without a user or a public key; `undefined` if it does
+ * not. All such callers share their keys, so whoever guesses one gets its answer.
+ */
+export function guessableKeyProblem(name: string): string | undefined {
+  const { length } = withoutTimePrefix(name);
+  if (length >= LENGTH_MIN) return undefined;
+  return `the idempotency key of an anonymous caller has ${length} characters, and needs ${LENGTH_MIN}: use a random UUID`;
+}
+
+/** 128 bits take this many characters in base64. */
+const LENGTH_MIN = 22;
