@@ -7,6 +7,7 @@ doc: A place between two keys of a table or an index. It is the place just below
 
 versions:
   1: { status: frozen, packing: byte, doc: "The first format." }
+  2: { status: draft, packing: byte, doc: "Encrypts a cursor of version 1. A log in format 6 has these." }
 
 frame:
   version: u8
@@ -41,3 +42,23 @@ messages:
           count: ..1048576
           example: [97, 0]
           doc: The code units of the string by which the key sorts. They need not be valid UTF-16.
+
+    SealedCursor:
+      tag: 3
+      since: 2
+      doc: What a caller gets.
+      fields:
+        box:
+          type: bytes<u32>
+          example: twenty-four secret bytes
+          doc: >-
+            A frame PaddedCursor in AES-128 key wrap with padding (RFC 5649). The key is HKDF-SHA-256 of the store's
+            `cursorSecret`, without a salt, and with the info "hawser page cursor".
+
+    PaddedCursor:
+      tag: 4
+      since: 2
+      doc: The content of a SealedCursor.
+      fields:
+        cursor: { type: bytes<u32>, example: a frame, doc: "A frame NumberCursor or TextCursor of version 1." }
+        padding: { type: bytes<u8>, example: { hex: "00 00" }, doc: "Zeros, up to the next multiple of 64 bytes." }

@@ -4,7 +4,6 @@ import { subscribePages } from "hawser/client";
 import { startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test } from "vitest";
-import { encodeCursorMessage } from "../../generated/page-cursor/codec.ts";
 import { Random } from "../../verify/shared/random.ts";
 import { post } from "../support/post.ts";
 import { anySeed } from "../support/seed.ts";
@@ -50,29 +49,28 @@ test("a page of long rows ends before the limit of an answer", async () => {
 
 test("no cursor widens a range, and a damaged one is refused", async () => {
   const client = await (await startBoard()).connect();
-  await client.apply({ put: [...cards(3), card(4, 1, "A"), card(5, 1, "b"), card(6, 2, "b")] });
-  const { next } = await client.list({ lane: "b", limit: 1 });
-  const order = Buffer.from(next, "base64url").readUInt32BE(2);
-  const backward = (await client.list({ lane: "b", limit: 1, reverse: true })).next;
-  const reverseOrder = Buffer.from(backward, "base64url").readUInt32BE(2);
-  const keys = fc.array(fc.oneof(fc.constantFrom(0, 1, 65, 97, 98, 0x81), fc.nat(0xffff)), { maxLength: 6 });
+  const others = [card(4, 1, "A"), card(5, 1, "b"), card(6, 2, "b"), card(7, 2, "A")];
+  await client.apply({ put: [...cards(3), ...others] });
+  const nextIn = async (lane: string, reverse = false) => (await client.list({ lane, limit: 1, reverse })).next;
+  for (const reverse of [false, true]) {
+    const cursors = [undefined, ...(await Promise.all(["A", "a", "b"].map((lane) => nextIn(lane, reverse))))];
+    for (const bounds of cursors.flatMap((cursor) => cursors.map((until) => ({ cursor, until }))))
+      expect([1, 2, 3]).toEqual(
+        expect.arrayContaining(idsOf((await client.list({ lane: "a", reverse, ...bounds })).rows)),
+      );
+  }
+  const next: string = await nextIn("b");
+  const refuses = (cursor: string) =>
+    expect(client.list({ lane: "a", cursor })).rejects.toThrow("the cursor is not one of this list");
+  for (const cursor of ["", "end", `${next}=`, next.slice(0, -2), await nextIn("b", true)]) await refuses(cursor);
+  const bytes = Buffer.from(next, "base64url");
   await fc.assert(
-    fc.property(fc.tuple(keys, keys), fc.boolean(), async (pair, reverse) => {
-      const [cursor, until] = pair
-        .map((key) => encodeCursorMessage({ type: "TextCursor", order: reverse ? reverseOrder : order, key }, 1))
-        .map((bytes) => Buffer.from(bytes).toString("base64url"));
-      for (const bounds of [{ cursor }, { until }, { cursor, until }])
-        expect([1, 2, 3]).toEqual(
-          expect.arrayContaining(idsOf((await client.list({ lane: "a", reverse, ...bounds })).rows)),
-        );
+    fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), async (at, flipped) => {
+      await refuses(
+        Buffer.from(bytes.map((byte, offset) => (offset === at ? byte ^ flipped : byte))).toString("base64url"),
+      );
     }),
   );
-  const others = [
-    encodeCursorMessage({ type: "NumberCursor", order, key: 1 }, 1),
-    encodeCursorMessage({ type: "TextCursor", order: 7, key: [] }, 1),
-  ].map((bytes) => Buffer.from(bytes).toString("base64url"));
-  for (const cursor of ["", "end", `${next}=`, next.slice(0, -2), backward, ...others])
-    await expect(client.list({ lane: "a", cursor })).rejects.toThrow("the cursor is not one of this list");
 });
 
 test.each([{ limit: 3 }, { limit: 4, reverse: true }, { limit: 2, every: 5, scanMax: 4 }])(

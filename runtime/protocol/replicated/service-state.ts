@@ -1,6 +1,6 @@
 import type { EpochStart, KeyRollback, SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EPOCHS_MAX } from "../shared/history.ts";
-import { hasFormatRecord, hasServiceState } from "./format-features.ts";
+import { hasCursorSecret, hasFormatRecord, hasServiceState } from "./format-features.ts";
 import { formatOfSnapshot, type LogFormat, laterFormat } from "./log-formats.ts";
 import { OutcomeChecks } from "./outcome-checks.ts";
 import { identityIn, identityValues, type StoreIdentity } from "./store-identity.ts";
@@ -31,6 +31,8 @@ export class ServiceState {
   keyMarks: KeyMarks | undefined;
   /** @internal */
   keyRollback: KeyRollback | undefined;
+  /** @internal Encrypts the cursors of pages. It never changes once it is set. */
+  cursorSecret: Uint8Array | undefined;
   readonly checks: OutcomeChecks = new OutcomeChecks();
   /**
    * The log format, which selects the rules for applying entries. The first entry in a later format ends format 1, and
@@ -97,6 +99,11 @@ export class ServiceState {
     this.#lastId = lastIdOfFormat1(index - 1);
   }
 
+  /** @internal Takes the first seed that the format allows, because a core has no randomness of its own. */
+  adoptSecret(seed: Uint8Array | undefined): void {
+    if (seed !== undefined && hasCursorSecret(this.format)) this.cursorSecret = new Uint8Array(seed);
+  }
+
   /** @internal Applies a record `Format`. */
   setFormat(format: number): void {
     // A getter would avoid this cast, but each command reads the format about ten times.
@@ -139,6 +146,7 @@ export class ServiceState {
       limits,
       ...(hasFormatRecord(this.format) && { format: this.format }),
       ...(this.keyRollback && { keyRollback: this.keyRollback }),
+      ...(this.cursorSecret && { cursorSecret: this.cursorSecret }),
     };
   }
 
@@ -155,6 +163,7 @@ export class ServiceState {
     this.#identity = identityIn(this.limits);
     this.keyMarks = from && to && version ? [from, to, version] : undefined;
     this.keyRollback = record?.keyRollback;
+    this.cursorSecret = record?.cursorSecret && new Uint8Array(record.cursorSecret);
     this.checks.restore(record?.checkedIndex ?? 0, record?.unchecked ?? []);
   }
 }

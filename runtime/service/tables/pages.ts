@@ -1,11 +1,13 @@
 /** Reads the pages of a table or an index, and makes their cursors. */
 
 import { decodeCursorMessage, encodeCursorMessage } from "../../../generated/page-cursor/codec.ts";
+import type { HandlerKind } from "../../protocol/replicated/call-watcher.ts";
 import type { RuleReader } from "../../protocol/replicated/state-machine.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import { continuedCrc32 } from "../../wire/index.ts";
 import type { TableDefinition } from "../definition.ts";
+import type { CursorCipher } from "./cursor-cipher.ts";
 import type { TreeKey } from "./keys.ts";
 import type { RowOrder } from "./row-order.ts";
 import type { RowText } from "./row-text.ts";
@@ -16,6 +18,9 @@ export interface PageReader {
   decode(text: RowText): Row;
   /** The length of all rows that handlers have read so far. */
   readBytes(): number;
+  readonly cipher: CursorCipher | undefined;
+  /** The kind of the handler that reads. */
+  readonly kind: HandlerKind | undefined;
 }
 
 /** What identifies a list in its cursors: first with the current names of its fields, then with their former names. */
@@ -46,7 +51,7 @@ export class Pager {
     // These arguments come from the caller, so wrong values are refusals and not bugs.
     if (!Number.isSafeInteger(limit) || limit < 1) throw new Error("the limit of a page must be a whole number from 1");
     const digests = this.#digestsOf(Boolean(range.reverse));
-    const [first, last] = [cursor, until === "end" ? undefined : until].map((one) => this.#keyAt(one, digests));
+    const [first, last] = [cursor, until === "end" ? undefined : until].map((one) => this.#keyAt(one, digests, reader));
     const rows: unknown[] = [];
     const keys: TreeKey[] = [];
     let byteLength = 0;
@@ -68,7 +73,8 @@ export class Pager {
     });
     const cursorAfter = (count: number) => {
       const key = keys[count - 1] as TreeKey;
-      return cursorAt(range.reverse ? key : this.#order.keys.above(key), digests[0]);
+      const frame = frameAt(range.reverse ? key : this.#order.keys.above(key), digests[0]);
+      return Buffer.from(reader.cipher?.seal(frame) ?? frame).toString("base64url");
     };
     return {
       rows,
@@ -98,33 +104,44 @@ export class Pager {
     return continuedCrc32(Buffer.from(text), 0) >>> 0;
   }
 
-  /**
-   * Decodes a cursor. Any key of the right type is safe, because it is only ever compared with the bounds of the
-   * handler's range.
-   */
-  #keyAt(cursor: string | undefined, digests: Digests): TreeKey | undefined {
+  /** Decodes a cursor. No key widens a page, because it is only ever compared with the bounds of the handler's range. */
+  #keyAt(cursor: string | undefined, digests: Digests, reader: PageReader): TreeKey | undefined {
     if (cursor === undefined) return undefined;
-    let key: TreeKey | undefined;
     try {
-      const { message } = decodeCursorMessage(Buffer.from(cursor, "base64url"));
-      key = message.type === "NumberCursor" ? message.key : message.key.map((one) => String.fromCharCode(one)).join("");
+      const frame = frameIn(cursor, reader);
+      const key = frame && keyIn(frame);
+      const isOwn = (typeof key === "number") === this.#order.keys.isNumber;
+      if (key !== undefined && isOwn && digests.some((digest) => frame?.equals(frameAt(key, digest)))) return key;
     } catch {
       // An invalid cursor is refused below.
     }
-    const isOwn = (typeof key === "number") === this.#order.keys.isNumber;
-    if (key !== undefined && isOwn && digests.some((digest) => cursorAt(key, digest) === cursor)) return key;
     throw new Error("the cursor is not one of this list: start again without a cursor");
   }
 }
 
-function cursorAt(key: TreeKey, order: number): string {
-  const bytes = encodeCursorMessage(
+/** The plain frame of a cursor, or `undefined` if this reader must not use it. Throws for bytes that are no cursor. */
+function frameIn(cursor: string, { cipher, kind }: PageReader): Buffer | undefined {
+  const bytes = Buffer.from(cursor, "base64url");
+  if (bytes.toString("base64url") !== cursor) return undefined;
+  if (cipher === undefined) return bytes;
+  const { message } = decodeCursorMessage(bytes);
+  if (message.type === "SealedCursor") return Buffer.from(cipher.open(message.box));
+  return READERS_OF_STORED_CURSORS.has(kind) ? bytes : undefined;
+}
+
+function keyIn(frame: Uint8Array): TreeKey | undefined {
+  const { message } = decodeCursorMessage(frame);
+  if (message.type === "NumberCursor") return message.key;
+  return message.type === "TextCursor" ? message.key.map((unit) => String.fromCharCode(unit)).join("") : undefined;
+}
+
+function frameAt(key: TreeKey, order: number): Uint8Array {
+  return encodeCursorMessage(
     typeof key === "number"
       ? { type: "NumberCursor", order, key }
       : { type: "TextCursor", order, key: Array.from({ length: key.length }, (_, at) => key.charCodeAt(at)) },
     1,
   );
-  return Buffer.from(bytes).toString("base64url");
 }
 
 function checked(given: PageRange<Row, unknown[], unknown>) {
@@ -147,6 +164,11 @@ const KEYS: readonly (keyof PageRange<Row, unknown[]>)[] = [
   "scanMax",
 ];
 
+/**
+ * These handlers may go on with a plain cursor that a row or a job has stored before format 6. They answer no caller, who could
+ * forge such cursors to search for hidden keys.
+ */
+const READERS_OF_STORED_CURSORS: ReadonlySet<HandlerKind | undefined> = new Set(["timer", "jobResult", "migration"]);
 const ROWS = 20;
 const SCANNED = 1_000;
 /** A page's size in bytes. Even `COST_MAX` times as much leaves a quarter of the longest answer for other fields. */

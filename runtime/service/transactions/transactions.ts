@@ -30,6 +30,7 @@ export class Transactions implements Transactor {
   constructor(code: ServiceCode, database: Database) {
     this.code = code;
     this.database = database;
+    database.cursorCiphers = code.cursorCiphers;
     this.runner = new HandlerRunner(code.functions, database, code.version);
     this.system = new SystemRules(this, database.system);
     this.actions = new ServiceActions(this, this.system);

@@ -117,6 +117,7 @@ export class ServiceMigrator implements Migrator {
 
   follow(log: LogState): void {
     this.#log = log;
+    this.#code.cursorCiphers.log = log;
     const { formerDraft } = this.#code.definition;
     if (formerDraft !== undefined) formerDraft.store = { log, formerKeys: () => this.#database.formerKeys };
   }
