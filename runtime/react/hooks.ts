@@ -44,7 +44,8 @@ export interface ClientProviderProps {
   readonly token?: string | (() => string | Promise<string>) | undefined;
   /**
    * Any name for the owner of the token; the server never sees it. Changing it creates a new client, which shows none
-   * of the earlier answers. Without `user`, each new string in `token` counts as another user.
+   * of the earlier answers. Without `user`, each new string in `token` counts as another user. A function in `token`
+   * needs `user`.
    */
   readonly user?: string | undefined;
   /** `false` keeps the provider from connecting, as before a login. Default: true. */
@@ -158,6 +159,10 @@ function useConnection(
 ): Connection {
   if (token !== undefined && typeof token !== "string" && typeof token !== "function") {
     throw wrongOption("token", `is ${describe(token)}, it must be a string, a function or undefined`);
+  }
+  // A function can return another user's token at any time, and the provider would go on showing the former user's answers.
+  if (typeof token === "function" && user === undefined && enabled) {
+    throw wrongOption("user", "is needed with a function in token: give any name that changes with the user");
   }
   const key = JSON.stringify([members, user, user === undefined && typeof token === "string" && token, enabled]);
   // The key stands for the props, because each render may have a new object of members.

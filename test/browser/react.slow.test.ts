@@ -528,6 +528,16 @@ function pageTests(): void {
     await shows("connected", "ann apples 0", "ann");
   });
 
+  test("a function in token needs user, which tells the provider of another login", () => {
+    const program = `
+      import { renderToString } from "react-dom/server";
+      import { view } from "./react-page.ts";
+      const scene = { members: { a: "ws://127.0.0.1:1/hawser" }, isTokenFetched: true, items: [] };
+      try { renderToString(view(scene)); } catch ({ message }) { console.log(message); }`;
+    const printed = execFileSync(process.execPath, { input: bundle(program, "node"), encoding: "utf8" });
+    expect(printed).toContain("is needed with a function in token");
+  });
+
   test("the guide's program runs", async () => {
     const { members } = await startWarehouse();
     const program = `${guide.replace("https://example.com", members.a)}
