@@ -34,7 +34,12 @@ test("a store refuses the report of a worker from before a restore, by its recei
   });
   const done = await post(`${after.url}/work/Mail/${workId}/1/done`, SENT, { "work-receipt": old ?? "" });
   expect(done.status).toBe(409);
-  expect([await failed(old), await failed(7), await failed(receipt)]).toEqual([409, 400, 204]);
+  expect((await post(`${after.url}/work/Mail/${workId}/1/done`, SENT)).body).toMatchObject({ field: "receipt" });
+  const later = await after.run(({ work }) => work.add(mail(2)));
+  await receiptAt(after);
+  expect((await post(`${after.url}/work/Mail/${later}/1/done`, SENT)).status).toBe(204);
+  const statuses = [await failed(old), await failed(7), await failed(undefined), await failed(receipt)];
+  expect(statuses).toEqual([409, 400, 400, 204]);
 });
 
 test("a store keeps all keys through a restore, after which every job may have run", async () => {

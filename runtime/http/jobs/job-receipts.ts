@@ -8,7 +8,8 @@ import { Problem } from "../problem.ts";
 
 /**
  * A restored store numbers the attempts of its jobs again, and a worker over HTTP has no session that would end at the restore.
- * So each job comes with a receipt, which names an entry of the log. A report with a receipt of another history is refused.
+ * So each job comes with a receipt, which names an entry of the log. A report with a receipt of another history is refused,
+ * and so is one without a receipt, if the job was restored.
  */
 export class JobReceipts {
   readonly #route: GatewayRoute;
@@ -23,8 +24,13 @@ export class JobReceipts {
     return seen && `${seen.epoch}-${seen.index}`;
   }
 
-  /** Rejects with the error for the worker if its attempt belongs to another history of the store. */
-  async check(receipt: Position): Promise<void> {
+  /** Rejects with the error for the worker if its attempt may belong to another history of the store. */
+  async check(workId: number, receipt: Position | undefined): Promise<void> {
+    if (receipt === undefined) {
+      if (!this.#route.isRestoredJob(workId)) return;
+      const problem = `job ${workId} comes from a restored backup, so its report needs the receipt that came with it`;
+      throw new Problem(400, "ERR_BAD_REQUEST", problem, { field: "receipt" });
+    }
     if (hasReached(this.#route.history(), receipt)) return;
     await this.#catchUp.hasAdvanced();
     if (!hasReached(this.#route.history(), receipt)) throw attemptOver();

@@ -181,7 +181,7 @@ export class WorkerRoutes {
     messages: Messages,
   ): Promise<Reply> {
     const { kinds, receipts, version, allowances } = this.#parts;
-    if (report.receipt !== undefined) await receipts.check(report.receipt);
+    await receipts.check(attempt.workId, report.receipt);
     await kinds.check(attempt.workId, capabilityOf(flow));
     if ("problem" in report) {
       const cause = this.#named.get(attempt.workId) === attempt.attempt ? "Handler" : undefined;

@@ -68,6 +68,8 @@ export interface GatewayRoute {
   /** @internal As far as this member has applied the log. */
   history(): History;
   /** @internal As far as this member has applied the log. */
+  isRestoredJob(workId: number): boolean;
+  /** @internal As far as this member has applied the log. */
   readonly isAttemptOver: IsAttemptOver;
   /** @internal Resolves when this member has applied all that was answered before. `undefined` if its engine cannot tell. */
   barrier(): Promise<unknown> | undefined;
@@ -132,6 +134,7 @@ export class GatewayAccess {
     | "activeVersion"
     | "kindOf"
     | "history"
+    | "isRestoredJob"
     | "isAttemptOver"
     | "barrier"
     | "queryLocally"

@@ -172,7 +172,12 @@ export class JobQueue {
 
   /** Whether a worker may have begun the job with this id, whatever its counted attempts say. */
   mayHaveRun(workId: WorkId): boolean {
-    return workId <= this.#uncertainUpTo || this.#pending.get(workId)?.mayHaveRun === true;
+    return this.mayHaveUnloggedAttempts(workId) || this.#pending.get(workId)?.mayHaveRun === true;
+  }
+
+  /** Whether the job existed at the last `markMayHaveRun`. */
+  mayHaveUnloggedAttempts(workId: WorkId): boolean {
+    return workId <= this.#uncertainUpTo;
   }
 
   /** Whether the leader schedules this job's attempts. */
