@@ -41,7 +41,10 @@ describe.each(["stopped", "killed", "backup", "archive"])("billing-%s", (kind) =
     await expect.poll(async () => (await office.look()).events, soon).toEqual(eventsAfter(content, owed));
     expect(keys.toSorted()).toEqual(parts);
     const invoices = content.invoices.map((invoice) => ({ ...invoice, cents: invoice.cents + FEE }));
-    expect((await client.invoices({ cursor: content.cursor })).rows).toEqual(invoices.slice(1));
+    await expect.poll(() => office.server.status().logFormat, soon).toBe(6);
+    await expect(client.invoices({ cursor: content.cursor })).rejects.toThrow("start again without a cursor");
+    const { next: cursor } = await client.invoices({ limit: 1 });
+    expect((await client.invoices({ cursor })).rows).toEqual(invoices.slice(1));
   });
 
   test("undoes its migration, and keeps each idempotency key in its tenant", async () => {
