@@ -13,7 +13,7 @@ function newStore() {
     const server = await startServer({ ...own, engine: lmdbEngine({ directory }), stateMachine, ...options });
     const client = await connect({ members: { a: server.address }, codec: built.clientCodec() });
     try {
-      return (await client.submit({ type: "Run" }, { idempotencyKey }))["text"];
+      return (await client.submit({ type: "Run" }, { idempotencyKey: idempotencyKey.padEnd(22) }))["text"];
     } finally {
       await client.close();
       await server.stop();

@@ -94,7 +94,9 @@ async function pendingClub(): Promise<void> {
 async function unreleasedGauge(fixture: string): Promise<void> {
   const tail = await openTail(gauge, fixture);
   await expectStoredAnswers(tail);
-  await expect(tail.running.submit(1, { type: "Divide", dividend: 0, divisor: 0 })).rejects.toThrow("finite");
+  await expect(tail.running.submit(1, { type: "Divide", dividend: 0, divisor: 0 })).rejects.toThrow(
+    "row.value does not fit",
+  );
   await tail.running.submit(1, { type: "Divide", dividend: 3, divisor: 4 });
   const { ratios = [] } = tail.content.rows;
   expect((await tail.running.look()).rows["ratios"]).toMatchObject([...ratios, { value: 0.75 }]);

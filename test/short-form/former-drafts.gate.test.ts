@@ -41,7 +41,8 @@ async function serving(directory: string, build: Build, format: 5 | 6, use: Use)
 }
 
 const valuesOf = (server: Server) => [...(server.inspect()?.rows("ratios") ?? [])].map(({ value }) => value);
-const refusesNaN: Use = (client) => expect(client.divide({ dividend: 0, divisor: 0 })).rejects.toThrow("finite");
+const refusesNaN: Use = (client) =>
+  expect(client.divide({ dividend: 0, divisor: 0 })).rejects.toThrow("does not fit the schema");
 
 test("stored NaN stays readable after a release, and new calls are refused it", async () => {
   const [directory, project] = [newDirectory(), new Project(gauge())];

@@ -19,7 +19,7 @@ import { RunAnswers } from "./run-answers.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
 import type { StateEffect } from "./state-effect.ts";
-import type { SessionInfo, StateMachine } from "./state-machine.ts";
+import type { Guard, SessionInfo, StateMachine } from "./state-machine.ts";
 import { entryRefusedError, isBug } from "./state-machine-report.ts";
 
 /** A record whose requests have ids in the session's sequence of commands. */
@@ -42,11 +42,13 @@ export class NumberedRequests {
   readonly #parts: RequestParts;
   readonly #calls: MachineCalls;
   readonly #digest: OutcomeDigest;
+  readonly #guard: Guard | undefined;
 
   constructor(parts: RequestParts) {
     this.#parts = parts;
     this.#calls = parts.calls;
     this.#digest = parts.digest;
+    this.#guard = guardOf(parts.machine);
   }
 
   /**
@@ -134,12 +136,13 @@ export class NumberedRequests {
     answers: RunAnswers,
   ): void {
     const { name, keptFor, tenant } = key;
-    const { keys, entry } = this.#parts;
+    const { keys, entry, service } = this.#parts;
     const { index, atUnixMs } = entry;
     const owner = session.owner ?? "";
     // The state machine may change the bytes, so they are read first.
     const fingerprint = keys.fingerprintOf(payload);
-    const claimsDigest = this.#claimsDigestOf(session);
+    const { claims } = session;
+    const claimsDigest = claims && hasKeyClaims(service.format) ? this.#guard?.digestOf?.(claims) : undefined;
     const first = keys.firstAnswer(owner, name, tenant, atUnixMs);
     const skipFault = this.#calls.skipped.faultOfKey(owner, key);
     if (first === "ambiguous") {
@@ -167,14 +170,9 @@ export class NumberedRequests {
     }
   }
 
-  #claimsDigestOf({ claims }: SessionInfo): number | undefined {
-    const { machine, service } = this.#parts;
-    return claims === undefined || !hasKeyClaims(service.format) ? undefined : guardOf(machine)?.digestOf?.(claims);
-  }
-
   /** Whether the key's first command had the caller's claims, in another version of the schema. */
   #hadClaims({ claims }: SessionInfo, { claimsDigest }: KeyRecord): boolean {
-    const guard = guardOf(this.#parts.machine);
+    const guard = this.#guard;
     if (claims === undefined || guard?.otherTextsOf === undefined) return false;
     return guard.otherTextsOf(claims).some((text) => guard.digestOf?.(text) === claimsDigest);
   }

@@ -1,11 +1,12 @@
-import { withoutTimePrefix } from "./key-time.ts";
+import { TIME_PREFIX } from "./key-time.ts";
 
 /**
  * Why a service with access rules refuses the idempotency key of a caller without a user or a public key; `undefined` if it does
  * not. All such callers share their keys, so whoever guesses one gets its answer.
  */
-export function guessableKeyProblem(name: string): string | undefined {
-  const { length } = withoutTimePrefix(name);
+export function guessableKeyProblem(name: string | undefined): string | undefined {
+  if (name === undefined) return undefined;
+  const { length } = name.replace(TIME_PREFIX, "");
   if (length >= LENGTH_MIN) return undefined;
   return `the idempotency key of an anonymous caller has ${length} characters, and needs ${LENGTH_MIN}: use a random UUID`;
 }

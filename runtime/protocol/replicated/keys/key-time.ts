@@ -11,15 +11,11 @@ export function keptMsOf(name: string, keptMs: number): number {
 }
 
 export function askedSecondsOf(name: string): number | undefined {
-  return name.startsWith(PREFIX) && ASKS.test(name) ? Number.parseInt(name.slice(PREFIX.length), 10) : undefined;
-}
-
-export function withoutTimePrefix(name: string): string {
-  return name.replace(ASKS, "");
+  return name.startsWith(PREFIX) && TIME_PREFIX.test(name) ? Number.parseInt(name.slice(PREFIX.length), 10) : undefined;
 }
 
 const PREFIX = "hawser-ttl-";
-const ASKS = /^hawser-ttl-[1-9]\d{0,8}s:/;
+export const TIME_PREFIX: RegExp = /^hawser-ttl-[1-9]\d{0,8}s:/;
 /**
  * Every server grants this much retention time, because the clients of `hawser init` rely on it without knowing the server's
  * settings.
