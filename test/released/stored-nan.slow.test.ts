@@ -17,7 +17,7 @@ queries:
 `;
 
 /** Runs `calls` on a server. With `isKilled` the commands are only in the log, and in no snapshot. */
-function program(calls: string, isKilled = false): string {
+function program(calls: string, isKilled = false, moreOptions = ""): string {
   return `import { startServer } from "hawser/server";
     import { lmdbEngine } from "hawser/server/lmdb";
     import { connect } from "./generated/client.ts";
@@ -26,7 +26,7 @@ function program(calls: string, isKilled = false): string {
     const List = (request, { tables }) => tables.items.byRank.page(request, { map: ({ price }) => price });
     const stateMachine = service({ commands: { Put }, queries: { List } });
     const engine = lmdbEngine({ directory: "data" });
-    const server = await startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine });
+    const server = await startServer({ memberId: "a", address: "tcp://127.0.0.1:0", engine, stateMachine, ${moreOptions} });
     const client = await connect(server.address);
     ${calls};
     ${isKilled ? 'process.kill(process.pid, "SIGKILL")' : "await client.$client.close(); await server.stop()"};`;
@@ -37,13 +37,18 @@ async function hawser(project: string, command: string, ...args: readonly string
   expect(exitCode, printed).toBe(0);
 }
 
+/** Stays in format 5 of the log, because format 6 refuses the cursors of earlier releases. */
 function listToday(project: string, request: object = {}): Promise<string> {
-  return runToday(project, `console.log(String((await client.list(${JSON.stringify(request)})).rows))`);
+  return runToday(
+    project,
+    `console.log(String((await client.list(${JSON.stringify(request)})).rows))`,
+    "logFormatMax: 5, onReport() {}",
+  );
 }
 
-async function runToday(project: string, calls: string): Promise<string> {
+async function runToday(project: string, calls: string, moreOptions = ""): Promise<string> {
   await hawser(project, "generate", "--out", join(project, "generated"), "--import-extension", ".ts");
-  return runIn(project, program(calls));
+  return runIn(project, program(calls, false, moreOptions));
 }
 
 describeWithReleasedSources(release030, "a project of 0.3.0 with a stored NaN", (sources) => {
@@ -84,6 +89,7 @@ describeWithReleasedSources(release030, "a project of 0.3.0 with a stored NaN", 
     const printed = await runToday(project, calls);
     expect(printed).toMatch(/^stored NaN$/m);
     // No release has allowed NaN in this answer.
-    expect(printed).toMatch(/^answer .*is NaN, expected a finite number$/m);
+    expect(printed).toMatch(/^answer .*the service has a bug/m);
+    expect(printed).toContain("is NaN, expected a finite number");
   });
 });

@@ -106,8 +106,8 @@ test("a log names each timer and job that has failed, and counts what it has lef
   const workId = of("attemptFailed")[0]?.["workId"];
   expect(workId).toBeGreaterThan(0);
   expect(of("stateMachineError")).toMatchObject([
-    { timer: "a", error: { message: "no hold for a" } },
-    { timer: "b", error: { message: "no hold for b" } },
+    { timerDigest: "ca978112ca1bbdca", error: { message: "no hold for a" } },
+    { timerDigest: "3e23e8160039594a", error: { message: "no hold for b" } },
     { call: "workFailed", capability: "job", workId, error: { message: "no such job" } },
   ]);
   const problem = expect.stringContaining("the hook answered 500");
