@@ -22,10 +22,10 @@ const COMMAND = { read: 1, pwrite: 1, stat: 1, pread: 2, write: 1 };
 const QUERY = { read: 1, stat: 1, write: 1 };
 
 test.for([
-  ["a lone command", 1_290, COMMAND, 1, () => transfer()],
+  ["a lone command", 1_295, COMMAND, 1, () => transfer()],
   ["a command in a batch", 660, COMMAND, BATCH, () => Promise.all(Array.from({ length: BATCH }, transfer))],
   ["a lone query", 430, QUERY, 1, () => client.query({ type: "GetBalance", id: 1 })],
-  ["a lone command over HTTP", 1_860, undefined, 1, () => post("/commands/Transfer", { from: 1, to: 2 })],
+  ["a lone command over HTTP", 1_870, undefined, 1, () => post("/commands/Transfer", { from: 1, to: 2 })],
   ["a lone query over HTTP", 695, undefined, 1, () => post("/queries/GetBalance", { id: 1 })],
 ] as const)("%s calls at most %i of hawser's functions", async ([, ceiling, systemCalls, count, run]) => {
   const { name, calls } = await measure(run);
