@@ -47,6 +47,10 @@ export class MemberClaims {
     this.#candidates.set(connectionId, { client, hasSent: false, isUnproven: false });
   }
 
+  has(connectionId: RoutingId): boolean {
+    return this.#candidates.has(connectionId);
+  }
+
   delete(connectionId: RoutingId): void {
     this.#candidates.delete(connectionId);
   }

@@ -203,7 +203,8 @@ export class MemberConnections {
       this.#cutOff(connectionId);
       return;
     }
-    if (this.#claims.takes(connectionId, frame)) return;
+    const mayBeMember = this.#claims.has(connectionId);
+    if (mayBeMember && this.#claims.takes(connectionId, frame)) return;
     const { queries } = this.#parts.supervision;
     let event: MemberEvent;
     try {
@@ -216,7 +217,8 @@ export class MemberConnections {
       if (!(error instanceof WireError)) throw error;
       event = { type: "malformed", connectionId, error };
     }
-    if (event.type !== "received" || this.#claims.admits(connectionId, event.message)) this.#shell.step(event);
+    if (!mayBeMember || event.type !== "received" || this.#claims.admits(connectionId, event.message))
+      this.#shell.step(event);
   }
 
   /** Returns false if the frame is not a request that clients of version 1 send; the transport then closes the connection. */
