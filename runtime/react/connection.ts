@@ -50,13 +50,15 @@ export class Connection {
   deferredSends = 0;
   readonly #options: ConnectOptions;
   readonly #user: string | undefined;
+  readonly #insecure: boolean;
   readonly #listeners = new Set<() => void>();
   #token: WebSocketOptions["token"];
   #transport: DroppableTransport | undefined;
   /** Aborts the current client, or the connection attempt. Set while the connection is open. */
   #run: AbortController | undefined;
 
-  constructor(options: ConnectOptions, user: string | undefined, isEnabled: boolean) {
+  constructor(options: ConnectOptions, user: string | undefined, isEnabled: boolean, insecure: boolean) {
+    this.#insecure = insecure;
     this.#options = options;
     this.#user = user;
     const reconnect = (): void => this.#reconnect();
@@ -144,7 +146,7 @@ export class Connection {
       const given = typeof this.#token === "function" ? await this.#token() : this.#token;
       return given ?? "";
     };
-    const transport = droppable(webSocket({ token }));
+    const transport = droppable(webSocket({ token, insecure: this.#insecure }));
     this.#transport = transport;
     const onOutdated = (isOutdated: boolean): void => {
       if (!signal.aborted) this.#show({ isOutdated });

@@ -48,6 +48,8 @@ export interface ClientProviderProps {
    * needs `user`.
    */
   readonly user?: string | undefined;
+  /** Allows `token` with a `ws://` address of another machine, to which it travels in clear text. Default: false. */
+  readonly insecure?: boolean | undefined;
   /** `false` keeps the provider from connecting, as before a login. Default: true. */
   readonly enabled?: boolean | undefined;
   readonly children?: ReactNode;
@@ -155,7 +157,7 @@ export function createHooks<Codec extends ClientCodec = BytesCodec>(options: Hoo
  */
 function useConnection(
   options: HooksOptions,
-  { members, token, user, enabled = true }: ClientProviderProps,
+  { members, token, user, insecure, enabled = true }: ClientProviderProps,
 ): Connection {
   if (token !== undefined && typeof token !== "string" && typeof token !== "function") {
     throw wrongOption("token", `is ${describe(token)}, it must be a string, a function or undefined`);
@@ -164,9 +166,17 @@ function useConnection(
   if (typeof token === "function" && user === undefined && enabled) {
     throw wrongOption("user", "is needed with a function in token: give any name that changes with the user");
   }
-  const key = JSON.stringify([members, user, user === undefined && typeof token === "string" && token, enabled]);
+  const key = JSON.stringify([
+    members,
+    user,
+    user === undefined && typeof token === "string" && token,
+    insecure,
+    enabled,
+  ]);
+  // Without both, a later token makes a new connection.
+  const allowsPlain = insecure === true || (token === undefined && user === undefined);
   // The key stands for the props, because each render may have a new object of members.
-  const connection = useMemo(() => new Connection({ ...options, members }, user, enabled), [key]);
+  const connection = useMemo(() => new Connection({ ...options, members }, user, enabled, allowsPlain), [key]);
   // Only this kind of effect is neither repeated by strict mode nor cleaned up when `Activity` hides the provider.
   useInsertionEffect(() => connection.mount(), [connection]);
   useEffect(() => connection.setToken(token), [connection, token]);
