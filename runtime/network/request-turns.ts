@@ -2,6 +2,14 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { ByteQueue } from "../wire/stream/byte-queue.ts";
 import { joinWaitingChunks } from "../wire/stream/small-chunks.ts";
+import type { MemoryPool } from "./memory-pool.ts";
+import {
+  busyConnections,
+  connectionBytes,
+  headerOverheadBytes,
+  requestBytes,
+  waitingConnections,
+} from "./peer-heap.ts";
 
 /**
  * Stands between a connection of HTTP/1.1 and Node's parser, and leaves each request as bytes until the previous one is answered.
@@ -21,19 +29,35 @@ export class RequestTurns {
   /** Bytes that the current request's `Content-Length` still announces. */
   #bodyBytes = 0;
   #isFull = false;
+  #isUpgraded = false;
+  /** What the last complete head takes of the heap, with its request. They stay there until the next one. */
+  #requestBytes = 0;
+  /** The same for the head that is arriving. */
+  #headBytes = 0;
+  /** `undefined` once the connection is not counted any more. */
+  #pool: MemoryPool | undefined = waitingConnections;
 
   /** Node's server must just have taken the socket. */
   constructor(socket: Duplex) {
     this.#socket = socket;
     this.#parse = socket.listeners("data").at(-1) as (bytes: Buffer) => void;
     joinWaitingChunks(socket);
-    socket.off("data", this.#parse).on("data", this.#received).on("drain", this.#goOn);
+    socket.off("data", this.#parse).on("data", this.#received).on("drain", this.#goOn).on("close", this.#leavePool);
+    this.#countHeap();
+  }
+
+  evict(): void {
+    this.#leavePool();
+    this.#socket.destroy();
   }
 
   /** Call this when the parser has read the head of a request. */
   began(response: ServerResponse): void {
     this.#response = response;
     this.#bodyBytes = Number(response.req.headers["content-length"] ?? 0);
+    this.#requestBytes = requestBytes + this.#headBytes;
+    this.#headBytes = 0;
+    response.on("close", this.#answered);
   }
 
   /** Call this when the parser has read a request for an upgrade. The bytes behind it go back into the socket. */
@@ -42,6 +66,12 @@ export class RequestTurns {
     this.#rest = NOTHING;
     this.#response = undefined;
     this.#isFull = false;
+    this.#isUpgraded = true;
+    this.#leavePool();
+    // A WebSocket keeps its headers for the checks of its token. The limit on clients allows only for usual ones.
+    if (this.#headBytes <= requestBytes) return;
+    this.#pool = busyConnections;
+    this.#pool.hold(this, this.#headBytes);
   }
 
   /** Reading goes on while a few requests wait, because a paused socket does not report that its caller has left. */
@@ -53,6 +83,25 @@ export class RequestTurns {
     else if (waitingBytes > 0) this.#waiting.collect(chunk);
     else this.#feed(chunk);
   };
+
+  readonly #answered = (): void => {
+    this.#countHeap();
+    this.#goOn();
+  };
+
+  readonly #leavePool = (): void => {
+    this.#pool?.release(this);
+    this.#pool = undefined;
+  };
+
+  #countHeap(): void {
+    if (this.#pool === undefined || this.#isUpgraded) return;
+    const response = this.#response;
+    const pool = response?.req.complete && !response.closed ? busyConnections : waitingConnections;
+    if (pool !== this.#pool) this.#pool.release(this);
+    this.#pool = pool;
+    pool.hold(this, connectionBytes + this.#requestBytes + this.#headBytes);
+  }
 
   readonly #goOn = (): void => {
     const { buffer, byteOffset, length } = this.#waiting.view();
@@ -67,10 +116,10 @@ export class RequestTurns {
   #feed(bytes: Buffer): void {
     this.#rest = bytes;
     while (this.#rest.length > 0 && this.#mayParse()) this.#parse(this.#takePiece());
+    this.#countHeap();
     if (this.#rest.length === 0) return;
     this.#waiting.append(this.#rest);
     this.#rest = NOTHING;
-    this.#response?.off("close", this.#goOn).once("close", this.#goOn);
   }
 
   #mayParse(): boolean {
@@ -86,12 +135,21 @@ export class RequestTurns {
     const length = this.#bodyBytes > 0 ? Math.min(this.#bodyBytes, bytes.length) : throughEmptyLine(bytes);
     this.#bodyBytes = Math.max(0, this.#bodyBytes - length);
     this.#rest = length === bytes.length ? NOTHING : bytes.subarray(length);
-    return length === bytes.length ? bytes : bytes.subarray(0, length);
+    const piece = length === bytes.length ? bytes : bytes.subarray(0, length);
+    if (this.#response?.req.complete !== false) this.#headBytes += heapBytesOf(piece);
+    return piece;
   }
 }
 
 export function hasBody({ headers }: IncomingMessage): boolean {
   return headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
+}
+
+/** What a piece of a head takes once it is parsed. */
+function heapBytesOf(piece: Buffer): number {
+  let bytes = piece.length;
+  for (let at = piece.indexOf(LF); at !== -1; at = piece.indexOf(LF, at + 1)) bytes += headerOverheadBytes;
+  return bytes;
 }
 
 /** The length up to the first place where an empty line may end. That line may have begun in the previous piece. */

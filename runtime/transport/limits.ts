@@ -35,6 +35,7 @@ export class TransportLimits {
   readonly listenBacklog: number = 4_096;
   /**
    * Number of connections of one listener. This equals the number of sessions, and each connection costs about 7 KB.
+   * A small heap allows only as many clients as take half of it.
    */
   readonly connectionsMax: number = 100_000;
   /** Time limit for the handshake of the transport. */

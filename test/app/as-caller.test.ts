@@ -107,7 +107,8 @@ test("the settings for JWTs apply, and a user's tenants have their own keys", as
 });
 
 test("a caller has one rate for the API and for routes, and other callers have theirs", async () => {
-  const { call } = await begin({ admission: { perClient: { requestsPerSecond: 0.001, burstSeconds: 500 } } });
+  const { call } = await begin({ admission: { perClient: { requestsPerSecond: 0.001, burstSeconds: 1_500 } } });
+  // The request of the route and its call count as two.
   expect((await call("/commands/Send", as("ann"))).status).toBe(200);
   const refused = { status: 429, retryAfter: expect.stringMatching(/^\d+$/), body: { code: "ERR_OVERLOADED" } };
   expect(await call("/own/commands/Send", as("ann"))).toMatchObject(refused);

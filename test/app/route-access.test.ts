@@ -41,6 +41,14 @@ test("a route for users runs only for a caller that the API admits", async () =>
   expect([await statusOf("/private", ANN), await statusOf("/private", { cookie: "ann" })]).toEqual([200, 200]);
 });
 
+test("a route for users counts against its caller's rate", async () => {
+  const admission = { perClient: { requestsPerSecond: 0.001, burstSeconds: 500 } };
+  const { url } = await start({ admission, routes: { "users /a": () => new Response() } });
+  const statusOf = async (name: string) =>
+    (await fetch(`${url}/a`, { headers: { authorization: `Bearer ${name}` } })).status;
+  expect([await statusOf("ann"), await statusOf("ann"), await statusOf("bob")]).toEqual([200, 429, 200]);
+});
+
 test("a public route takes any origin, and no user from a cookie", async () => {
   const { statusOf } = await begin();
   expect([await statusOf("/hook"), await statusOf("/hook", FOREIGN)]).toEqual([200, 200]);

@@ -25,8 +25,8 @@ test.for([
   ["a lone command", 1_295, COMMAND, 1, () => transfer()],
   ["a command in a batch", 660, COMMAND, BATCH, () => Promise.all(Array.from({ length: BATCH }, transfer))],
   ["a lone query", 430, QUERY, 1, () => client.query({ type: "GetBalance", id: 1 })],
-  ["a lone command over HTTP", 1_870, undefined, 1, () => post("/commands/Transfer", { from: 1, to: 2 })],
-  ["a lone query over HTTP", 695, undefined, 1, () => post("/queries/GetBalance", { id: 1 })],
+  ["a lone command over HTTP", 1_885, undefined, 1, () => post("/commands/Transfer", { from: 1, to: 2 })],
+  ["a lone query over HTTP", 715, undefined, 1, () => post("/queries/GetBalance", { id: 1 })],
 ] as const)("%s calls at most %i of hawser's functions", async ([, ceiling, systemCalls, count, run]) => {
   const { name, calls } = await measure(run);
   const total = sum(Object.values(calls)) / SPAN / count;

@@ -35,8 +35,11 @@ export type CallAsSender = (call: RouteCall) => Promise<Uint8Array>;
 /** What a route gets for a sender whom the API has admitted. */
 export interface AdmittedSender {
   readonly call: CallAsSender;
-  /** Checks the sender again if its admission is outdated, as after a slow body. Rejects with a `Problem`. */
-  confirm(): Promise<void>;
+  /**
+   * Counts the route's request against the sender's rates, and checks the sender again if a slow body has outlasted its
+   * admission. Rejects with a `Problem`.
+   */
+  confirm(bodyBytes: number): Promise<void>;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import type { IncomingMessage, ServerResponse } from "node:http";
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import {
   constants,
   createServer,
@@ -11,6 +11,14 @@ import {
   type ServerHttp2Stream,
 } from "node:http2";
 import type { Socket } from "node:net";
+import {
+  busyConnections,
+  connectionBytes,
+  headerOverheadBytes,
+  heapShareBytes,
+  requestBytes,
+  waitingConnections,
+} from "../../network/peer-heap.ts";
 import { joinWaitingChunks } from "../../wire/stream/small-chunks.ts";
 import { limits } from "../limits.ts";
 import { awaitsContinue } from "./continuation.ts";
@@ -29,6 +37,8 @@ export class Http2Connections {
   readonly #connections = new Map<Http2Session, Connection>();
   /** Number of the open streams of all connections. */
   #streamCount = 0;
+  /** What those streams take of the heap. */
+  #streamBytes = 0;
   #isClosed = false;
 
   /** `answer` gets the objects of Node's compatibility API, which have only most of what their types say. */
@@ -40,7 +50,7 @@ export class Http2Connections {
       maxHeaderListPairs: 1_000,
     });
     // This listener is the first, so it also counts the streams that Node answers by itself.
-    this.#server.on("stream", (stream: ServerHttp2Stream) => this.#admit(stream));
+    this.#server.on("stream", (stream: ServerHttp2Stream, headers) => this.#admit(stream, heapBytesOf(headers)));
     const serve = (request: Http2ServerRequest, response: Http2ServerResponse): void => {
       if (request.stream.closed) return;
       for (const body of [request.stream, request]) joinWaitingChunks(body);
@@ -56,12 +66,21 @@ export class Http2Connections {
       return;
     }
     this.#server.once("session", (session) => {
-      const connection: Connection = { session, socket, streamCount: 0, idle: closeWhenIdle(session, socket) };
+      const connection: Connection = {
+        session,
+        socket,
+        streamCount: 0,
+        streamBytes: 0,
+        idle: closeWhenIdle(session, socket),
+        evict: () => socket.destroy(),
+      };
+      waitingConnections.hold(connection, SESSION_BYTES);
       this.#connections.set(session, connection);
       // After its last frame Node would wait forever for the caller to hang up.
       socket.once("finish", () => socket.destroy());
       socket.once("close", () => {
         clearTimeout(connection.idle);
+        for (const pool of [waitingConnections, busyConnections]) pool.release(connection);
         this.#connections.delete(session);
       });
     });
@@ -85,25 +104,44 @@ export class Http2Connections {
     for (const { socket } of this.#connections.values()) socket.destroy();
   }
 
-  #admit(stream: ServerHttp2Stream): void {
+  #admit(stream: ServerHttp2Stream, bytes: number): void {
     const connection = stream.session && this.#connections.get(stream.session);
-    // A connection may hold only as many streams as are still free, but always at least one. So a few connections cannot
-    // shut the others out.
-    if (connection === undefined || connection.streamCount >= Math.max(1, limits.httpStreamsMax - this.#streamCount)) {
+    if (connection === undefined || !this.#hasRoom(connection, bytes)) {
       stream.close(constants.NGHTTP2_REFUSED_STREAM);
       return;
     }
     this.#streamCount += 1;
     connection.streamCount += 1;
+    this.#streamBytes += bytes;
+    connection.streamBytes += bytes;
+    // A connection's first stream is always admitted, so the pool must bound those.
+    if (connection.streamCount === 1) {
+      waitingConnections.release(connection);
+      busyConnections.hold(connection, SESSION_BYTES + bytes);
+    }
     clearTimeout(connection.idle);
     const receiving = stream.endAfterHeaders ? undefined : setTimeout(endIfSlow, limits.httpReceiveTimeoutMs, stream);
     stream.once("close", () => {
       clearTimeout(receiving);
       this.#streamCount -= 1;
       connection.streamCount -= 1;
+      this.#streamBytes -= bytes;
+      connection.streamBytes -= bytes;
       const { session, socket, streamCount } = connection;
-      if (streamCount === 0 && !session.destroyed) connection.idle = closeWhenIdle(session, socket);
+      if (streamCount > 0 || session.destroyed || socket.destroyed) return;
+      connection.idle = closeWhenIdle(session, socket);
+      busyConnections.release(connection);
+      waitingConnections.hold(connection, SESSION_BYTES);
     });
+  }
+
+  /** A connection may hold only as much as is still free, but always one stream. So a few connections cannot shut the others out. */
+  #hasRoom({ streamCount, streamBytes }: Connection, bytes: number): boolean {
+    if (streamCount === 0) return true;
+    return (
+      streamCount < limits.httpStreamsMax - this.#streamCount &&
+      streamBytes + bytes <= heapShareBytes() - this.#streamBytes
+    );
   }
 }
 
@@ -111,7 +149,16 @@ interface Connection {
   readonly session: ServerHttp2Session;
   readonly socket: Socket;
   streamCount: number;
+  streamBytes: number;
   idle: NodeJS.Timeout;
+  evict(): void;
+}
+
+/** Compression lets a few bytes repeat a long header, so the decoded ones count. */
+function heapBytesOf(headers: IncomingHttpHeaders): number {
+  let bytes = requestBytes;
+  for (const name in headers) bytes += name.length + `${headers[name]}`.length + headerOverheadBytes;
+  return bytes;
 }
 
 /** A session's own timeout would not work: pings postpone it, and it fires during a long poll. */
@@ -135,3 +182,6 @@ function endIfSlow(stream: ServerHttp2Stream): void {
   stream.respond({ ":status": 408 }, { endStream: true });
   stream.close();
 }
+
+/** A session takes about as much of the heap as its socket. */
+const SESSION_BYTES = 2 * connectionBytes;

@@ -7,7 +7,7 @@ import type { SecureContextOptions, TLSSocket } from "node:tls";
 import type { Reach } from "../../access/exposure.ts";
 import { isLoopback } from "../../access/local.ts";
 import { formatHttpAddress, parseHttpAddress, resolveHttpAddress } from "../../network/http-address.ts";
-import { createHttpServer } from "../../network/http-server.ts";
+import { createHttpServer, endHandshake } from "../../network/http-server.ts";
 import { listenOn } from "../../network/listen.ts";
 import { listenError } from "../../network/listen-error.ts";
 import { requestPath } from "../../network/request-path.ts";
@@ -196,6 +196,7 @@ function besideHttp1(https: Server, answer: Answer): Http2Connections {
   const http2 = new Http2Connections((request, response) => void answer(request, response));
   const ofHttp1 = https.listeners("secureConnection");
   https.removeAllListeners("secureConnection").on("secureConnection", (socket: TLSSocket) => {
+    endHandshake(socket);
     if (socket.alpnProtocol === "h2") http2.add(socket);
     else for (const listener of ofHttp1) listener.call(https, socket);
   });

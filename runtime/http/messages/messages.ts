@@ -1,3 +1,4 @@
+import { heapShareBytes } from "../../network/peer-heap.ts";
 import { isRequestError } from "../../protocol/shared/errors.ts";
 import type { FamilyCodec, FlowDefinition, Message, ServiceFamily } from "../../service/definition.ts";
 import { attempt } from "../../service/messages/service-messages.ts";
@@ -53,7 +54,7 @@ export class Messages {
       if ("json" in content) return this.#readJson(withoutNulls(content.json), family, names, activeVersion);
       const { format, bytes } = content;
       if (format === "json")
-        return this.#readJson(withoutNulls(bytes.length === 0 ? null : parseJson(bytes)), family, names, activeVersion);
+        return this.#readJson(withoutNulls(bytes.length === 0 ? null : parseBody(bytes)), family, names, activeVersion);
       const { message } = this.#codec(family).decode(bytes);
       expectOneOf(names, message);
       return { format, message, frame: bytes };
@@ -207,7 +208,12 @@ export class Messages {
 
 /** Parses a body whose JSON is not a message. */
 export function jsonOf(bytes: Uint8Array): unknown {
-  return checked(() => parseJson(bytes));
+  return checked(() => parseBody(bytes));
+}
+
+/** Two bytes of JSON make an array that takes about 200 of the heap, so a small heap allows fewer values than a body can hold. */
+function parseBody(bytes: Uint8Array): unknown {
+  return parseJson(bytes, { valuesMax: Math.floor(heapShareBytes() / 100) });
 }
 
 function expectOneOf(names: readonly string[], { type }: Message): void {

@@ -2,13 +2,13 @@ import { randomUUID } from "node:crypto";
 import type { Member } from "../../../generated/protocol/messages.ts";
 import { AccessReviews } from "../../access/access-reviews.ts";
 import { Gate } from "../../access/gate.ts";
+import { clientConnectionsMax } from "../../network/peer-heap.ts";
 import { MemberCore } from "../../protocol/member/member-core.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { ServerEndpoint } from "../../protocol/server/server-endpoint.ts";
 import { inMicrotask } from "../../shell/next-turn.ts";
 import { ownZones } from "../../shell/zone-rules.ts";
-import { limits as transportLimits } from "../../transport/limits.ts";
 import { jobTypes } from "../access.ts";
 import { newEpoch } from "../archive/names.ts";
 import { limits } from "../limits.ts";
@@ -223,7 +223,7 @@ export class MemberParts {
         isGated: () => this.gate.decides,
         isGateway: (client, capabilities) => gatewayAccess.admits(client, capabilities),
         mayBeGateway: (connectionId) => gatewayAccess.isMemberConnection(connectionId),
-        connectionsMax: transportLimits.connectionsMax,
+        connectionsMax: clientConnectionsMax(),
         unixMs: Date.now,
         newSessionId: randomUUID,
         isSending: (connectionId) => this.connections.listener?.isSending?.(connectionId) ?? false,

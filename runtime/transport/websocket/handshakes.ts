@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { connectionName } from "../../network/http-server.ts";
 import { Alarm } from "../../shell/alarm.ts";
 import { limits } from "../limits.ts";
 import { limits as socketLimits } from "../sockets/limits.ts";
@@ -8,12 +9,11 @@ interface Handshake {
   readonly deadline: number;
 }
 
-/** Names a connection. TLS has a second socket for the same one, with the same addresses. A Unix socket has no address. */
+/** Names a connection. A Unix socket has no address. */
 type Key = string | Socket;
 
 function keyOf(socket: Socket): Key {
-  const { remoteAddress, remotePort, localAddress, localPort } = socket;
-  return remotePort === undefined ? socket : `${remoteAddress} ${remotePort} ${localAddress} ${localPort}`;
+  return socket.remotePort === undefined ? socket : connectionName(socket);
 }
 
 /**

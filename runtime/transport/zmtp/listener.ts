@@ -1,9 +1,9 @@
 import { createServer, type Server, type Socket } from "node:net";
 import { isPassingAcceptError, listenOn } from "../../network/listen.ts";
+import { clientConnectionsMax } from "../../network/peer-heap.ts";
 import { formatTcpAddress, type TcpAddress } from "../../network/tcp-address.ts";
 import type { ClientKeys } from "../../security/client-keys.ts";
 import { inMicrotask } from "../../shell/next-turn.ts";
-import { limits } from "../limits.ts";
 import { loadOf } from "../listener-load.ts";
 import { limits as socketLimits } from "../sockets/limits.ts";
 import type { Listener, ListenerHandlers, ListenerLoad, RoutingId, SendQueue } from "../transport.ts";
@@ -37,7 +37,7 @@ class ZmtpListener implements Listener {
   /** Connections whose handshake is in progress, oldest first. */
   readonly #handshaking = new Set<ZmtpSocket>();
   readonly #clients = new Map<RoutingId, ZmtpSocket>();
-  readonly #connectionsMax = limits.connectionsMax;
+  readonly #connectionsMax = clientConnectionsMax();
   #newestRoutingId: RoutingId = 0;
   /**
    * The client that received the last frame. Answers come in bursts, and looking up the client takes half as long as

@@ -1,9 +1,11 @@
 /** What a peer makes a server hold follows its bytes, however small the pieces are. Each server has a heap of 128 MiB. */
 import { once } from "node:events";
+import { connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { connectAsClient } from "../../support/zmtp.ts";
+import { as, post } from "../stage.ts";
 import { type Places, portOf, startLibrary, times } from "./library-process.ts";
 
 const EVE = "Host: localhost\r\nAuthorization: Bearer token-of-eve\r\nContent-Type: application/json";
@@ -165,4 +167,65 @@ test.each(["zmtp", "webSocket"] as const)("a gigabyte of unfinished frames over 
   }
   await expect.poll(() => sockets.filter((socket) => !socket.closed).length).toBeLessThanOrEqual(256);
   await expectSurvival(700);
+});
+
+describe("the objects of open requests", () => {
+  const BEGUN = `POST /queries/Read HTTP/1.1\r\n${EVE}\r\nContent-Length: 10\r\n`;
+  const shortHeaders = Array.from({ length: 990 }, (_, at) => `h${at}:v${at}\r\n`).join("");
+
+  test.each([
+    ["a long header and a begun body", 9_000, `${BEGUN}A: ${"a".repeat(15_000)}\r\n\r\nx`],
+    ["an unfinished head with many headers", 4_000, BEGUN + shortHeaders],
+    ["an answered request with many headers", 4_000, `GET /none HTTP/1.1\r\n${EVE}\r\n${shortHeaders}\r\n`],
+  ])("with %s close the oldest connections, but no watch", async (_, count, bytes) => {
+    const { at, expectSurvival } = await startLibrary();
+    const watch = open(at.http1);
+    watch.write(`GET /watch/Read?length=1 HTTP/1.1\r\n${EVE}\r\n\r\n`);
+    await said(watch, "data:");
+    const sent = () => new Promise((resolve) => open(at.http1).resume().write(bytes, resolve));
+    const oldest = open(at.http1);
+    const isEvicted = closed(oldest);
+    oldest.write(bytes);
+    for (let left = count; left > 0; left -= 100) await Promise.all(times(100, sent));
+    await isEvicted;
+    await expectSurvival(400);
+    expect(watch.closed).toBe(false);
+  });
+
+  test("of HTTP/2 are refused beyond their share of the heap", async () => {
+    const { at, expectSurvival } = await startLibrary();
+    const headers = {
+      ":method": "POST",
+      ":path": "/queries/Read",
+      "content-type": "application/json",
+      a: "a".repeat(3_000),
+    };
+    let refusedCount = 0;
+    for (let user = 0; user < 50; user++) {
+      const session = connectHttp2(at.http2, { ca: at.ca }).on("error", () => {});
+      onTestFinished(() => session.destroy());
+      await once(session, "remoteSettings");
+      const request = () => session.request({ ...headers, authorization: `Bearer token-of-user${user}` });
+      for (const stream of times(256, request)) stream.on("error", () => refusedCount++).write("x");
+      await new Promise((resolve) => session.ping(resolve));
+    }
+    await expectSurvival(400);
+    expect(refusedCount).toBeGreaterThan(0);
+  });
+
+  test("of a body with two million arrays get 413", async () => {
+    const { at, expectSurvival } = await startLibrary();
+    const body = `{"length":[${"[[[[[[[[[[]]]]]]]]]],".repeat(199_000)}[]]}`;
+    expect((await post(`${at.http1}/queries/Read`, body, as("eve"))).status).toBe(413);
+    await expectSurvival(300);
+  });
+});
+
+test("one user's idle WebSockets are refused before they fill the heap", async () => {
+  const { at, expectSurvival } = await startLibrary();
+  const upgraded = () => openWebSocket(at.webSocket, "token-of-eve");
+  const sockets: Socket[] = [];
+  while (sockets.length < 15_000) sockets.push(...(await Promise.all(times(100, upgraded))));
+  await expectSurvival(400);
+  expect(sockets.filter(({ closed }) => !closed).length).toBeGreaterThan(4_000);
 });
