@@ -69,7 +69,7 @@ export const problemStatuses: Readonly<Record<number, ProblemStatus>> = {
   413: { name: "TooLarge", description: "The body is too long or too deep." },
   415: { name: "UnsupportedMediaType", description: "The header Content-Type is wrong." },
   421: { name: "OtherMember", description: "Another member has made the reservation. Ask that one." },
-  422: { name: "KeyReused", description: "The Idempotency-Key was used for another command." },
+  422: { name: "KeyReused", description: "The Idempotency-Key was used for another command, or with other claims." },
   429: { name: "Overloaded", description: "A limit is reached. Try again later.", hasRetryAfter: true },
   500: { name: "Failed", description: "The server has failed, or a handler of the service has a bug." },
   501: { name: "Unsupported", description: "The service or its store must be upgraded first." },

@@ -31,10 +31,8 @@ export function logEndpoints(endpoints: Endpoints, member: string, logger: Logge
   ]) {
     const isLocal = !hasProxy && isLocalAddress(address);
     const can = `${isLocal ? "every program of this machine" : "everybody who reaches it"} can ${open}`;
-    const text =
-      needs === undefined
-        ? `needs no credentials: ${can}`
-        : `needs ${needs}${open === undefined ? "" : `; without that ${can}`}`;
+    const others = open === undefined ? "" : `, except that ${can}`;
+    const text = needs === undefined ? `needs no credentials: ${can}` : `needs ${needs}${others}`;
     // A proxy that adds no header looks like a local program, and its clients would get a role.
     const givesRole = door !== "clients" && open?.startsWith(WITH_CLAIMS) === true && !endpoints.isDev;
     const isRisk = needs === undefined && open !== OWN_ROUTES && open !== NOTHING && (!isLocal || givesRole);
@@ -136,9 +134,7 @@ function isLocalAddress(address: string): boolean {
 
 /** Describes an endpoint for which the settings give no keys or users. */
 function withoutCredentials(endpoints: Endpoints, credential: string): Pick<Endpoint, "needs" | "open"> {
-  return endpoints.admitsAnonymous
-    ? { open: callsOf(endpoints) }
-    : { needs: `${credential}, but accepts none, so it admits no caller` };
+  return endpoints.admitsAnonymous ? { open: callsOf(endpoints) } : { needs: `${credential}, which nobody has here` };
 }
 
 /** What a caller without credentials can do at an endpoint that admits it. */
@@ -164,4 +160,4 @@ const IN_CLEAR_TEXT = ". Other machines can reach this port without TLS, so toke
 const UNNOTICED_PROXY = ". So can everybody who reaches a proxy that adds no header such as X-Forwarded-For";
 const WITH_CLAIMS = "call with the claims";
 const NOTHING = "connect, but the service admits no caller without claims";
-const OWN_ROUTES = "call the program's public routes";
+const OWN_ROUTES = "call the program's public routes and onRequest";
