@@ -21,7 +21,7 @@ describe("where it listens", () => {
   });
 
   test("anywhere with a token", async () => {
-    const { admin } = await serve({ address: "http://0.0.0.0:0", token });
+    const { admin } = await serve({ address: "http://0.0.0.0:0", token, insecure: true });
     const local = { ...admin, address: admin.address.replace("0.0.0.0", "127.0.0.1") } as typeof admin;
     expect(await ask(local, "/metrics")).toMatchObject({ status: 401 });
     // Requests from other machines use host names that the server does not know.
@@ -48,7 +48,7 @@ describe("where it listens", () => {
     const { server } = await serve();
     await expect(startAdminEndpoint({ server, address })).rejects.toMatchObject({
       code: "ERR_INVALID_ARGUMENT",
-      message: expect.stringContaining(`address "${address}" cannot be used`),
+      message: expect.stringContaining(`address is "${address}"`),
     });
   });
 
@@ -57,7 +57,9 @@ describe("where it listens", () => {
     await expect(startAdminEndpoint({ server, address: admin.address })).rejects.toMatchObject({
       code: "ERR_ADDRESS_IN_USE",
     });
-    await expect(startAdminEndpoint({ server, address: "http://203.0.113.1:1", token })).rejects.toMatchObject({
+    await expect(
+      startAdminEndpoint({ server, address: "http://203.0.113.1:1", token, insecure: true }),
+    ).rejects.toMatchObject({
       code: "ERR_ADDRESS_UNAVAILABLE",
     });
   });

@@ -55,7 +55,8 @@ async function serve(way: Way, { skip }: TestContext, options: StageOptions) {
   if (way.site !== undefined && nginxPath === undefined && process.env["CI"] === undefined) skip(nginxProblem);
   const files = way.hasTls ? new Certificates().sign("server") : undefined;
   const tls = files && { httpAddress: "https://127.0.0.1:0", httpCert: files.certFile, httpKey: files.keyFile };
-  const stage = await start({ ...options, settings: { ...tls, ...(way.site !== undefined && { httpProxies: 1 }) } });
+  const proxy = way.site === undefined ? {} : { httpProxies: 1, insecure: !way.site.includes(" ssl ") };
+  const stage = await start({ ...options, settings: { ...tls, ...proxy } });
   let { url } = stage;
   if (way.site !== undefined) {
     ({ url } = await startNginx(way.site, new URL(url).host));
@@ -118,8 +119,9 @@ describe.each(Object.entries(WAYS))("%s", (_, way) => {
     const rows = new Rows();
     const { interrupted, broken } = await serve(way, context, {
       routes: {
-        "/route": () => new Response(rows.stream(), { headers: UNBUFFERED }),
-        "/coded": () => new Response(rows.stream(), { headers: { ...UNBUFFERED, "transfer-encoding": "identity" } }),
+        "public /route": () => new Response(rows.stream(), { headers: UNBUFFERED }),
+        "public /coded": () =>
+          new Response(rows.stream(), { headers: { ...UNBUFFERED, "transfer-encoding": "identity" } }),
       },
       onRequest: (_, response) => pipeline(Readable.from(rows.stream()), response.writeHead(200, UNBUFFERED)),
     });
@@ -140,21 +142,22 @@ describe.each(Object.entries(WAYS))("%s", (_, way) => {
     const withLength = (length: number, ...pieces: readonly string[]) =>
       new Response(ReadableStream.from(thenFails(...pieces)), { headers: { "content-length": `${length}` } });
     const routes = {
-      "/missing": () => new Response(ReadableStream.from(thenFails())),
-      "/fetched": () => fetch(other),
-      "/long": () => withLength(2, "ab", "c"),
-      "/late": () => withLength(3, "ab", "c"),
-      "/empty": () => withLength(0),
+      "public /missing": () => new Response(ReadableStream.from(thenFails())),
+      "public /fetched": () => fetch(other),
+      "public /long": () => withLength(2, "ab", "c"),
+      "public /late": () => withLength(3, "ab", "c"),
+      "public /empty": () => withLength(0),
     };
     const { curl } = await serve(way, context, { routes });
     // nginx answers 502 if it has sent nothing yet.
-    for (const path of Object.keys(routes)) expect((await curl(path, ["--fail"])).isComplete, path).toBe(false);
+    for (const path of Object.keys(routes).map((key) => key.replace("public ", "")))
+      expect((await curl(path, ["--fail"])).isComplete, path).toBe(false);
   });
 
   test("a stop breaks an answer off visibly", async (context) => {
     useLimits({ httpStopTimeoutMs: 20 });
     const rows = new Rows();
-    const routes = { "/": () => new Response(rows.stream(), { headers: UNBUFFERED }) };
+    const routes = { "public /": () => new Response(rows.stream(), { headers: UNBUFFERED }) };
     const { interrupted, broken, stop } = await serve(way, context, { routes });
     expect(await interrupted("/", rows, stop)).toEqual(broken);
   });
@@ -165,7 +168,7 @@ describe.each(Object.entries(WAYS))("%s", (_, way) => {
       await caller.send({ text: "a" });
       return new Response((await caller.read({ text: "a" })).by);
     };
-    const { curl } = await serve(way, context, { routes: { "/": whoSends } });
+    const { curl } = await serve(way, context, { routes: { "public /": whoSends } });
     expect((await curl("/", ["--form", "a=b", "--oauth2-bearer", "ann"])).text).toBe("user ann as User");
   });
 
@@ -175,7 +178,9 @@ describe.each(Object.entries(WAYS))("%s", (_, way) => {
       const name = request.headers["content-disposition"];
       response.writeHead(200, { "content-disposition": name, "content-length": body.length }).end(body);
     });
-    const { curl } = await serve(way, context, { routes: { "/": (request) => fetch(new Request(other, request)) } });
+    const { curl } = await serve(way, context, {
+      routes: { "public /": (request) => fetch(new Request(other, request)) },
+    });
     const upload = ["--data", "abc", "--header"];
     const cases: (readonly [flags: string[], body: string, length: number])[] = [
       [[], "!", 1],
@@ -199,14 +204,14 @@ describe.each(Object.entries(WAYS))("%s", (_, way) => {
 
 // nginx would end a broken answer to such a client by an ordinary close.
 test("the nginx of the manual refuses a client of HTTP/1.0", async (context) => {
-  const routes = { "/": () => new Response(ROW) };
+  const routes = { "public /": () => new Response(ROW) };
   const { curl } = await serve({ version: "--http1.1", site }, context, { routes });
   expect((await curl("/", ["--include", "--http1.0"])).text).toMatch(/^HTTP\/1\.1 505 /);
 });
 
 test("a caller of HTTP/1.0 that closes its own side gets no part of the answer", async () => {
   const rows = new Rows();
-  const { url } = await start({ routes: { "/": () => new Response(rows.stream()) } });
+  const { url } = await start({ routes: { "public /": () => new Response(rows.stream()) } });
   const socket = connect(Number(new URL(url).port), "127.0.0.1");
   rows.onRead = () => socket.end();
   socket.write("GET / HTTP/1.0\r\n\r\n");

@@ -21,7 +21,7 @@ describe("options", () => {
     ["no endpoints", { endpoints: [] }, "endpoints is an array"],
     ["an endpoint without a port", { endpoints: ["http://a"] }, 'an endpoint is "http://a"'],
     ["an endpoint with a path", { endpoints: ["http://a:1/v3"] }, "nothing after it"],
-    ["no scheme", { endpoints: ["10.0.0.1:2379"] }, "http://10.0.0.1:2379"],
+    ["no scheme", { endpoints: ["10.0.0.1:2379"] }, "https://10.0.0.1:2379"],
     ["two schemes", { endpoints: ["http://a:1", "https://b:1"] }, "others with https://"],
     ["certificates without TLS", { tls: {} }, "write https://"],
     ["half a certificate", { endpoints: ["https://a:1"], tls: { cert: "x" } }, "both or none"],
@@ -63,7 +63,7 @@ describe("options", () => {
     ["https://etcd.example:80", 80],
   ])("%s keeps its port", (endpoint, port) => {
     const snapshots = { directory: "d", address: "http://127.0.0.1:80/" };
-    const checked = checkEtcdEngineOptions({ ...right, endpoints: [endpoint], snapshots });
+    const checked = checkEtcdEngineOptions({ ...right, endpoints: [endpoint], insecure: true, snapshots });
     expect([checked.client.endpoints, checked.snapshots?.address]).toEqual([[endpoint], "http://127.0.0.1:80"]);
     expect(portOf(new URL(endpoint))).toBe(port);
   });

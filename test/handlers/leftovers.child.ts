@@ -47,7 +47,7 @@ for (const run of ["live", "replay"]) {
     logger: { debug() {}, info() {}, warn: log, error: log },
   });
   const client = await connect({ members: { a: server.address }, codec: built.clientCodec() });
-  const { text } = await client.submit({ type: "Run" }, { idempotencyKey: "only" });
+  const { text } = await client.submit({ type: "Run" }, { idempotencyKey: "the same key in both runs" });
   await until(() => lines.some((line) => line.includes("after a fetch")));
   console.log([...lines, JSON.stringify({ run, text })].join("\n"));
   if (run === "replay") void fail("the program's own", client.query({ type: "Count" }));

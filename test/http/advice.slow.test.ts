@@ -36,7 +36,7 @@ async function bankOnFullDisk(context: TestContext, freeBytes: number, settings:
   const startBank = () =>
     start(
       { stateMachine: bank({ letterAttemptsMax: 1 }), api, user, webSocket: true },
-      { ...settings, data: at("disk/data"), httpAddress: "http://127.0.0.1:0" },
+      { ...settings, data: at("disk/data"), httpAddress: "http://127.0.0.1:0", admitAnonymous: true },
     );
   const deposit = (url?: string) => post(`${url}/commands/Deposit`, { account: "ann", amount: 7 }, as("ann"));
   const first = await startBank();

@@ -100,7 +100,7 @@ describeWithEtcd("a move of the leadership", () => {
       snapshot: () => [Uint8Array.of(0)],
       restore: async () => {},
     });
-    const { a } = await startBanks((name) => ({ stateMachine: answering(name === "b" ? 2 : 1) }));
+    const { a } = await startBanks((name) => ({ admitAnonymous: true, stateMachine: answering(name === "b" ? 2 : 1) }));
     await using client = await connect({ members: { a: a.server.address } });
     await client.submit(Uint8Array.of(0));
     await expect(a.server.moveLeadership({ to: "b" })).rejects.toMatchObject(notReady("b has diverged"));

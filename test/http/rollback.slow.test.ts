@@ -135,7 +135,11 @@ describe.each<[string, During]>([
 test("a rollback that overtakes a client's command and a worker's result applies both", async () => {
   const claims = { role: "boss" };
   const allow = Object.fromEntries(built.definition.flows.map(({ ask }) => [ask, () => true]));
-  const { a } = await startOffices(() => ({ claims: () => claims, stateMachine: office(built, { allow }) }));
+  const { a } = await startOffices(() => ({
+    claims: () => claims,
+    admitAnonymous: true,
+    stateMachine: office(built, { allow }),
+  }));
   const [begun, finish] = [deferred(), deferred()];
   let runCount = 0;
   const Mail = async () => {
@@ -180,7 +184,11 @@ test("a rollback that overtakes the result of a worker that closes does not give
   const allow = Object.fromEntries(built.definition.flows.map(({ ask }) => [ask, () => true]));
   const job = { timeoutMs: 2_000, retryAfterMs: 1, done() {} };
   const stateMachine = () => office(built, { allow, work: { Mail: job, Charge: job } });
-  const { a } = await startOffices(() => ({ claims: () => ({ role: "boss" }), stateMachine: stateMachine() }));
+  const { a } = await startOffices(() => ({
+    claims: () => ({ role: "boss" }),
+    admitAnonymous: true,
+    stateMachine: stateMachine(),
+  }));
   const finish = deferred();
   const attempts: number[] = [];
   const Mail = async (_: unknown, { attempt }: { attempt: number }) => {

@@ -60,6 +60,7 @@ async function serveThrowing(folder: string): Promise<Readonly<Record<string, st
     ADDRESS: "tcp://127.0.0.1:0",
     HTTP_ADDRESS: "http://127.0.0.1:0",
     ADMIN_ADDRESS: "off",
+    ADMIT_ANONYMOUS: "1",
   });
   return { "node-1": (await server.serving()).address };
 }

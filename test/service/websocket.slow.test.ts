@@ -80,7 +80,7 @@ test.each([
   [1, "192.0.2.7, unknown", "127.0.0.1"],
 ])("behind %d proxies, X-Forwarded-For %j is the address %s", async (proxies, forwarded, address) => {
   const asked: AuthorizationRequest[] = [];
-  const server = await start({ proxies }, { authorize: (request) => asked.push(request) > 0 });
+  const server = await start({ proxies }, { insecure: true, authorize: (request) => asked.push(request) > 0 });
   await open(server.address, pageOf(undefined, { "x-forwarded-for": forwarded }));
   expect(asked).toMatchObject([{ address }]);
 });
@@ -173,7 +173,8 @@ test.each<[WebSocketServerOptions, string[]]>([
   [{ origins: ["capacitor://localhost", "http://127.0.0.1"] }, ["capacitor://localhost", "http://127.0.0.1"]],
   [{ proxies: 1 }, []],
 ])("with the options %j, only the pages of %j are admitted", async (options, admitted) => {
-  const server = await start(options);
+  // Without users, a server behind a proxy would refuse every page before it looks at the origin.
+  const server = await start(options, { insecure: true });
   const local = ["http://localhost:3000", "http://127.0.0.1", "capacitor://localhost", "http://localhost.example.org"];
   for (const origin of [...local, "https://example.com", "https://example.org", "http://example.com", "null", "x"]) {
     const opened = open(server.address, pageOf(origin));
@@ -183,7 +184,7 @@ test.each<[WebSocketServerOptions, string[]]>([
 });
 
 test("a name that leads to this machine does not let a foreign page in", async () => {
-  const server = await start();
+  const server = await start({}, { insecure: true });
   const { port } = new URL(server.address);
   const headers = { host: `evil.example:${port}` };
   for (const origin of [`http://evil.example:${port}`, "http://localhost"]) {

@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { operatorToken } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
+import { writeSecret } from "../support/secret-file.ts";
 import { Project } from "../support/short-project.ts";
 import { Shop, toCents } from "./shop.ts";
 
@@ -16,7 +17,7 @@ async function operate({ server }: Deployment) {
   const admin = await startAdminEndpoint({ server, operatorToken });
   onTestFinished(() => admin.stop());
   const files = new Project("");
-  files.write(operatorToken, "token");
+  writeSecret(files.path("token"), operatorToken);
   const run = (command: string, ...args: string[]) =>
     runHawser([command, admin.address, ...args, "--token-file", files.path("token")]);
   return {

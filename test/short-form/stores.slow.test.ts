@@ -3,6 +3,7 @@ import { startService } from "hawser";
 import { expect, onTestFinished, test } from "vitest";
 import { operatorToken } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
+import { writeSecret } from "../support/secret-file.ts";
 import { type Build, Project } from "../support/short-project.ts";
 import { handlers, issue, tracker } from "./tracker.ts";
 
@@ -37,7 +38,7 @@ test("exports lack removed fields, and can be imported", async () => {
   await store(project, { ...issue, text: "a", tags: ["b"], raw: Uint8Array.of(1), by: { c: 1 }, at: home, home });
   await project.edit(gone, "", ", zip: int", "").release();
   const started = await start(project, await project.build());
-  project.write(operatorToken, "token");
+  writeSecret(project.path("token"), operatorToken);
   const rows = (source: string, ...args: string[]) =>
     runHawser(["rows", source, "issues", "--token-file", project.path("token"), ...args]);
   const url = started.adminAddress as string;

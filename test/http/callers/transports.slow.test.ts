@@ -74,13 +74,16 @@ async function start() {
   writeKeyFiles(serverKeys, { directory, name: "server", force: false });
   for (const name of names) writeKeyFiles(keysOf(name), { directory: path("clients"), name, force: false });
   writeFileSync(path("jwks"), JSON.stringify({ keys: [await exportJWK(signing.publicKey)] }));
+  // A JWT cannot name a user of the file.
   const listed = (name: Name) => `listed-token-of-${name}`;
   function writeFiles(changed: Partial<Record<Name, object>> = {}, without: readonly Name[] = []): void {
     const kept = names.filter((name) => !without.includes(name));
     const all = { ...claimsOf, ...changed };
-    const lines = kept.flatMap((name) => [`user ${name}`, keysOf(name).publicKey].map((owner) => [owner, all[name]]));
+    const lines = kept.flatMap((name) =>
+      [`user listed-${name}`, keysOf(name).publicKey].map((owner) => [owner, all[name]]),
+    );
     writeFileSync(path("claims"), JSON.stringify(Object.fromEntries(lines)));
-    writeSecret(path("users"), kept.map((name) => `${name} ${listed(name)}`).join("\n"));
+    writeSecret(path("users"), kept.map((name) => `listed-${name} ${listed(name)}`).join("\n"));
   }
   writeFiles();
   const run = () =>
