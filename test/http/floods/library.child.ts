@@ -30,6 +30,8 @@ const server = await startServer({
     { address: "tcp://127.0.0.1:0", transport: zeromq },
     { address: "wss://127.0.0.1:0/hawser", transport: webSocketServer({ user, tls: settings.tls }) },
   ],
+  // The clients over TCP have no keys.
+  admitAnonymous: true,
   engine: memoryEngine(),
   stateMachine: librarian(),
   telemetry,
