@@ -107,7 +107,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
         alsoAt: [...(own.alsoAt ?? []), ...(web?.places ?? [])],
         workers: own.workers ?? web?.workers,
         ...accessOf(options, settings, credentials, isDev),
-        ...optionsFrom(settings, options),
+        ...optionsFrom(settings, isDev ? withShortKeys(options) : options),
         telemetry: telemetries,
         logger,
       });
@@ -188,6 +188,11 @@ function accessOf(
     curve: credentials.curve(),
     admitAnonymous: settings.isOn("admitAnonymous") === true || (devClaims ?? devUser) !== undefined,
   };
+}
+
+/** The callers that get `devClaims` are all one developer, who types keys such as `first`. */
+function withShortKeys(program: ProgramOptions): ProgramOptions {
+  return { ...program, limits: { ...program.limits, anonymousKeyLengthMin: 1 } };
 }
 
 function appOf(options: ProgramOptions, server: Server, settings: Settings, logger: Logger): App | undefined {

@@ -110,6 +110,8 @@ export class ServerEndpointLimits {
   readonly workGraceMaxMs: number = 35_000;
   /** Default of the server's `idempotencyKeptMs`: a day, which covers the retries of most callers. */
   readonly idempotencyKeptMs: number = 86_400_000;
+  /** @internal Characters that the idempotency key of an anonymous caller needs, if the service has rules. They hold 128 bits in Base64. */
+  readonly anonymousKeyLengthMin: number = 22;
 
   /**
    * @internal Number of idempotency keys that a leader scans to predict when a caller's quota allows another key. If
