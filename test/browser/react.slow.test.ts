@@ -97,6 +97,7 @@ async function startWarehouse() {
         httpAddress,
         address: "tcp://127.0.0.1:0",
         adminAddress: "http://127.0.0.1:0",
+        admitAnonymous: true,
         logLevel: "error",
       },
     });
