@@ -86,7 +86,8 @@ export class RequestTurns {
 
   readonly #answered = (): void => {
     this.#countHeap();
-    this.#goOn();
+    // The other listeners of `close` come later, and must give back what the request held before the next one begins.
+    if (this.#waiting.length > 0) process.nextTick(this.#goOn);
   };
 
   readonly #leavePool = (): void => {
