@@ -50,6 +50,7 @@ messages:
       fields:
         box:
           type: bytes<u32>
+          length: ..2098176
           example: twenty-four secret bytes
           doc: >-
             A frame PaddedCursor in AES-128 key wrap with padding (RFC 5649). The key is HKDF-SHA-256 of the store's
@@ -60,5 +61,9 @@ messages:
       since: 2
       doc: The content of a SealedCursor.
       fields:
-        cursor: { type: bytes<u32>, example: a frame, doc: "A frame NumberCursor or TextCursor of version 1." }
+        cursor:
+          type: bytes<u32>
+          length: ..2097664
+          example: a frame
+          doc: A frame NumberCursor or TextCursor of version 1.
         padding: { type: bytes<u8>, example: { hex: "00 00" }, doc: "Zeros, up to the next multiple of 64 bytes." }
