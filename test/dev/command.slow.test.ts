@@ -137,7 +137,7 @@ test("data that does not fit is named and kept, until the user accepts its loss"
   await second.prints(READY);
 
   // The server fails only after the rows were carried, so the store from before comes back.
-  project.edit("src/server.ts", "defaults: { ", 'defaults: { logFormatMax: "9", ');
+  project.edit("src/server.ts", "  api,", '  api, defaults: { logFormatMax: "9" },');
   project.edit("schema.yaml", `item: Item, count: ${small("u8")}`, `count: ${small("u16")}, item: Item`);
   await second.prints("The last good server runs again.");
   expect(await listed(project, "rows", "shelves")).toBe('{"item":"plums","count":5}\n');

@@ -171,7 +171,8 @@ describe("a worker", () => {
   function newRoutes() {
     const { link, gateway } = newLink();
     const version = { run: (caller: unknown, call: (caller: unknown) => unknown) => call(caller) };
-    const parts = { definition: api.definition, link, allowances, version, kinds: { check() {} } };
+    const checks = { kinds: { check() {} }, receipts: { check() {} } };
+    const parts = { definition: api.definition, link, allowances, version, ...checks };
     const routes = new WorkerRoutes(parts as never);
     const messages = {
       read: () => ({}),
