@@ -10,6 +10,8 @@ import type { CheckedServerOptions } from "../options.ts";
  * original's `members`. Such a member tells its clients no addresses, because they would take their commands to the original.
  */
 export class AddressCheck {
+  /** Whether a check is on its way. Only then must the frames that arrive be given to `takes`. */
+  isPending = false;
   readonly #options: CheckedServerOptions;
   readonly #changed: () => void;
   readonly #frame = Buffer.from(encodeAppLinkMessage({ type: "AddressCheck", nonce: randomBytes(16) }, 2));
@@ -42,7 +44,7 @@ export class AddressCheck {
 
   /** Whether a frame is this member's own check, which proves the address. */
   takes(frame: Uint8Array): boolean {
-    if (this.#connection === undefined || !this.#frame.equals(frame)) return false;
+    if (!this.#frame.equals(frame)) return false;
     this.#isOver = true;
     if (this.#taken !== undefined) this.#setTaken(undefined);
     return true;
@@ -59,9 +61,11 @@ export class AddressCheck {
     const lost = Promise.withResolvers<string>();
     const connection = link.connect(address, { received() {}, lost: lost.resolve });
     this.#connection = connection;
+    this.isPending = true;
     connection.send(this.#frame);
     await lost.promise;
     this.#connection = undefined;
+    this.isPending = false;
     if (this.#isOver) return;
     if (connection.wasOpen === true && this.#taken === undefined) {
       this.#options.onReport({ type: "addressTaken", address });
