@@ -90,6 +90,8 @@ function requirementOf(item: string, setting: string): Requirement {
 
 function has(path: string, value: unknown, wanted: string): boolean {
   if (path === `${HEADER}typ`) return typeof value === "string" && mediaType(value) === mediaType(wanted);
+  // A token has one kind, so a list must not pass by one of its entries.
+  if (path === "typ") return value === wanted;
   const values: readonly unknown[] = typeof value === "string" && isScopes(path) ? scopesIn(value) : [value].flat();
   return values.some((one) => typeof one !== "object" && String(one) === wanted);
 }

@@ -64,6 +64,7 @@ test.each<[string, SettingValues, object, object, number]>([
   ["another type beside other requirements", { httpJwtRequire: "header.typ,!act" }, {}, { typ: "dpop+jwt" }, 401],
   ["a type that the settings name", { httpJwtRequire: "header.typ=own+jwt" }, {}, { typ: "own+jwt" }, 200],
   ["a token that is bound to a key", { httpJwtRequire: "cnf.jkt?=a" }, { cnf: { jkt: "a" } }, {}, 401],
+  ["a list of types", {}, { typ: ["Bearer", "Logout"] }, {}, 401],
   ["a refresh token", {}, { typ: "Refresh" }, { typ: "JWT" }, 401],
   ["an ID token that the settings name", { httpJwtRequire: "typ=ID" }, { typ: "ID" }, {}, 200],
   ["an audience in another claim", { httpJwtClaims: "aud=azp" }, { azp: "mirror", aud: undefined }, {}, 200],
