@@ -10,15 +10,14 @@ import type { CheckedServerOptions } from "../options.ts";
  * original's `members`. Such a member tells its clients no addresses, because they would take their commands to the original.
  */
 export class AddressCheck {
-  /** Whether a check is on its way. Only then must the frames that arrive be given to `takes`. */
-  isPending = false;
+  /** The connection of the check that is on its way. The server gives its frames to `takes` only while there is one. */
+  pending: ClientConnection | undefined;
   readonly #options: CheckedServerOptions;
   readonly #changed: () => void;
   readonly #frame = Buffer.from(encodeAppLinkMessage({ type: "AddressCheck", nonce: randomBytes(16) }, 2));
   /** The address at which another server has answered. */
   #taken: string | undefined;
   #isOver = false;
-  #connection: ClientConnection | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   /** `changed` is called when the result of `announced` may have changed. */
@@ -53,19 +52,17 @@ export class AddressCheck {
   async stop(): Promise<void> {
     this.#isOver = true;
     clearTimeout(this.#timer);
-    await this.#connection?.close();
+    await this.pending?.close();
   }
 
   async #attempt(link: MemberLink, address: string): Promise<void> {
     if (this.#isOver) return;
     const lost = Promise.withResolvers<string>();
     const connection = link.connect(address, { received() {}, lost: lost.resolve });
-    this.#connection = connection;
-    this.isPending = true;
+    this.pending = connection;
     connection.send(this.#frame);
     await lost.promise;
-    this.#connection = undefined;
-    this.isPending = false;
+    this.pending = undefined;
     if (this.#isOver) return;
     if (connection.wasOpen === true && this.#taken === undefined) {
       this.#options.onReport({ type: "addressTaken", address });

@@ -199,7 +199,7 @@ export class MemberConnections {
 
   #received(connectionId: RoutingId, frame: Uint8Array): void {
     this.traffic.received(frame);
-    if (this.#addressCheck.isPending && this.#addressCheck.takes(frame)) {
+    if (this.#addressCheck.pending !== undefined && this.#addressCheck.takes(frame)) {
       this.#cutOff(connectionId);
       return;
     }
