@@ -7,7 +7,7 @@ import { describe } from "../shell/check-options.ts";
 export interface Route {
   /** The key in the option, without the word for `access`. */
   readonly pattern: string;
-  /** Who may call. `undefined` counts as `users`, but only a service without users accepts such a route. */
+  /** The word before the pattern. The server checks a route without one like a `users` route, and refuses it if the service has users. */
   readonly access: "public" | "users" | undefined;
   /** `undefined` if the route takes every method. */
   readonly method: string | undefined;

@@ -1,5 +1,5 @@
 /**
- * A request of a hundred bytes takes about 10 KiB of the heap, so limits on bytes or on numbers alone let strangers fill a small
+ * A request of a hundred bytes takes about 10 KiB of the heap, so limits on bytes or on numbers alone let any peer fill a small
  * heap. Each HTTP connection is therefore in one of two pools, whose limits follow the heap. A flood of unfinished requests then
  * closes no connection that is being answered.
  */

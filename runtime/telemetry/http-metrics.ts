@@ -32,7 +32,7 @@ export const httpMetrics = {
   "hawser.server.certificate.time_left": {
     kind: "gauge",
     unit: "s",
-    description: "Time until the certificate of HTTP_CERT or ETCD_CERT expires.",
+    description: "Time until the certificate of HTTP_CERT, ADMIN_CERT or ETCD_CERT expires.",
     attributes: { use: ["http", "admin", "etcd"] },
   },
   "hawser.server.http.unsent": {

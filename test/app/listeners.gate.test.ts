@@ -1,4 +1,4 @@
-/** Each listener, with each combination of protections, against a stranger, a revoked user and another tenant. */
+/** Each listener, with each combination of protections, against an anonymous caller, a revoked user and another tenant. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { asCaller, startService } from "hawser/run";
@@ -14,7 +14,7 @@ import { until } from "../support/until.ts";
 const PROTECTIONS = ["users", "keys", "authorize", "insecure"] as const;
 type Protections = Readonly<Record<(typeof PROTECTIONS)[number] | "rules", boolean>>;
 
-const TENANTS = { ann: "acme", eve: "acme", gus: "globex", stranger: undefined };
+const TENANTS = { ann: "acme", eve: "acme", gus: "globex", anonymous: undefined };
 type Name = keyof typeof TENANTS;
 
 const tokenOf = (name: Name) => name.padEnd(16, "-");
@@ -115,10 +115,10 @@ async function start(build: Build, protections: Protections) {
   return { listeners, revokeEve, adminAddress: started.adminAddress };
 }
 
-/** Who may open acme's vault at a listener. */
+/** Returns the callers whom a listener lets open acme's vault. */
 function admittedAt(listener: string, { users, keys, rules }: Protections): readonly Name[] {
   if (listener === "tcp" ? keys : users) return rules ? ["ann", "eve"] : ["ann", "eve", "gus"];
-  return users || keys || rules ? [] : ["ann", "eve", "gus", "stranger"];
+  return users || keys || rules ? [] : ["ann", "eve", "gus", "anonymous"];
 }
 
 const combinations = Array.from({ length: 2 ** PROTECTIONS.length }, (_, bits) =>

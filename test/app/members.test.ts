@@ -103,7 +103,7 @@ test("a member that listens at another address than it announces finds itself th
 describe("in a cluster with users and without keys", () => {
   const capabilities = { client: "hawser-http" };
 
-  test("a stranger cannot pass for the API or the app of a member", async () => {
+  test("an unknown peer cannot pass for the API or the app of a member", async () => {
     const leader = await startMember(new SharedLog("a"), "a", { members: await membersSetting() });
     const options = { members: { a: leader.address }, capabilities, connectTimeoutMs: 200 };
     await expect(connectGateway(options, () => {})).rejects.toMatchObject({ code: "ERR_CONNECT_TIMEOUT" });

@@ -13,9 +13,9 @@ import { writeSecret } from "../../support/secret-file.ts";
 import { eventsOf, post } from "../stage.ts";
 import { clientCodec } from "./generated/codec.ts";
 
-/** Every door must give every caller the same answer. The server is `runService` in a process, with settings alone. */
-const doors = ["http", "webSocket", "zmtp"] as const;
-type Door = (typeof doors)[number];
+/** Every listener must give every caller the same answer. The server is `runService` in a process, with settings alone. */
+const listeners = ["http", "webSocket", "zmtp"] as const;
+type Listener = (typeof listeners)[number];
 type Ask = { readonly type: string; readonly [field: string]: unknown };
 
 const claimsOf = {
@@ -113,13 +113,13 @@ async function start() {
   }
 
   /** One caller on one transport. Each method resolves with the type of the answer, or rejects with an error that has a `code`. */
-  function enter(door: Door, name: Name, token: string, more: object = {}) {
+  function enter(listener: Listener, name: Name, token: string, more: object = {}) {
     const { address, httpAddress } = addresses;
     const headers = { authorization: `Bearer ${token}` };
     const closing = new AbortController();
     onTestFinished(() => closing.abort());
     const way =
-      door === "zmtp"
+      listener === "zmtp"
         ? { members: { a: address }, curve: { keys: keysOf(name), serverKey: serverKeys.publicKey } }
         : { members: { a: `${httpAddress.replace("http", "ws")}/hawser` }, transport: webSocket({ token }) };
     async function open(extra: object = {}) {
@@ -135,7 +135,7 @@ async function start() {
       return (body?.["refusal"] ?? body) as Ask;
     }
     async function* watch({ type, ...fields }: Ask): AsyncGenerator<Ask> {
-      if (door !== "http") return yield* (await client()).watch({ type, ...fields } as never) as AsyncIterable<Ask>;
+      if (listener !== "http") return yield* (await client()).watch({ type, ...fields } as never) as AsyncIterable<Ask>;
       const url = `${httpAddress}/watch/${type}?${new URLSearchParams(fields as Record<string, string>)}`;
       const response = await fetch(url, { headers, signal: closing.signal });
       if (!response.ok) throw await response.json();
@@ -149,16 +149,16 @@ async function start() {
       call,
       open,
       async command(ask: Ask, key?: string): Promise<Ask> {
-        if (door === "http") return call(`commands/${ask.type}`, ask, key ? { "idempotency-key": key } : {});
+        if (listener === "http") return call(`commands/${ask.type}`, ask, key ? { "idempotency-key": key } : {});
         return (await client()).submit(ask as never, { idempotencyKey: key }) as Promise<Ask>;
       },
       async query(ask: Ask): Promise<Ask> {
-        return door === "http"
+        return listener === "http"
           ? call(`queries/${ask.type}`, ask)
           : ((await client()).query(ask as never) as Promise<Ask>);
       },
       async work({ type }: Ask): Promise<unknown> {
-        if (door === "http") return call(`work/${type}?waitMs=0`);
+        if (listener === "http") return call(`work/${type}?waitMs=0`);
         return (await open({ jobs: { [type]: () => ({ type: "Accepted" }) } })).close();
       },
     };
@@ -186,14 +186,14 @@ async function start() {
 test("transport by caller by action, and the log replays without the tokens", async () => {
   const { enter, jwt, order, root, killAndStart, reload, log } = await start();
   const [seen, expected]: [string[], string[]] = [[], []];
-  for (const door of doors) {
+  for (const listener of listeners) {
     for (const name of names) {
-      const caller = enter(door, name, await jwt(name));
+      const caller = enter(listener, name, await jwt(name));
       for (const [kind, given, allowed] of actions(order)) {
-        const ask = given["tenant"] === "new" ? { ...given, tenant: `new-${door.toLowerCase()}-${name}` } : given;
+        const ask = given["tenant"] === "new" ? { ...given, tenant: `new-${listener.toLowerCase()}-${name}` } : given;
         const done = kind === "watch" ? caller.watch(ask).next() : caller[kind as "command" | "query" | "work"](ask);
-        const isHandshake = door !== "http" && (kind === "work" || name === "claimless" || name === "misfit");
-        const cell = `${door} ${name} ${kind} ${ask.type}`;
+        const isHandshake = listener !== "http" && (kind === "work" || name === "claimless" || name === "misfit");
+        const cell = `${listener} ${name} ${kind} ${ask.type}`;
         seen.push(`${cell}: ${await done.then(() => "allowed", codeOf)}`);
         expected.push(
           `${cell}: ${allowed.includes(name) ? "allowed" : isHandshake ? "ERR_UNAUTHORIZED" : "ERR_FORBIDDEN"}`,
@@ -214,8 +214,13 @@ test("access that is taken away ends on every transport", async () => {
   const { enter, jwt, listed, root, reload, keysOf } = await start();
   const getAnn = { type: "GetCustomer", ...ann };
   /** The codes with which open watches end, once `change` has happened. */
-  async function ends(name: Name, token: string, change: () => unknown, at: readonly Door[] = doors): Promise<unknown> {
-    const watches = at.map((door) => enter(door, name, token).watch(getAnn));
+  async function ends(
+    name: Name,
+    token: string,
+    change: () => unknown,
+    at: readonly Listener[] = listeners,
+  ): Promise<unknown> {
+    const watches = at.map((listener) => enter(listener, name, token).watch(getAnn));
     await Promise.all(watches.map((watch) => watch.next()));
     const rests = watches.map((watch) => watch.next().then(() => "an answer", codeOf));
     await change();
@@ -225,7 +230,7 @@ test("access that is taken away ends on every transport", async () => {
 
   // A role changes: the session stays the caller's own, and the idempotency key keeps its answer from the new role.
   const deposit = { type: "Deposit", ...ann, amount: 7n };
-  const admin = doors.map((door) => enter(door, "admin", listed("admin")));
+  const admin = listeners.map((listener) => enter(listener, "admin", listed("admin")));
   await Promise.all(admin.map((one, index) => one.command(deposit, `key-${index}`)));
   expect(await ends("admin", listed("admin"), () => reload({ admin: claimsOf.bob }))).toEqual([
     unauthorized,
@@ -238,7 +243,7 @@ test("access that is taken away ends on every transport", async () => {
     forbidden,
   ]);
   const retries = admin.map((one, index) => one.command(deposit, `key-${index}`).catch(codeOf));
-  expect(await Promise.all(retries)).toEqual(doors.map(() => "ERR_IDEMPOTENCY_KEY_REUSED"));
+  expect(await Promise.all(retries)).toEqual(listeners.map(() => "ERR_IDEMPOTENCY_KEY_REUSED"));
 
   // Lines leave the files, also that of a worker with an open poll.
   const poll = enter("http", "worker", listed("worker")).call("work/Ship?waitMs=60000").catch(codeOf);
