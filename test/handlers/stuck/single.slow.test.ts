@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { runHawser } from "../../support/run-hawser.ts";
 import { eventually } from "../../support/until.ts";
-import { COMMAND, HANDLER_LINE, QUERY, refusalIn, Stage } from "./stage.ts";
+import { COMMAND, HANDLER_LINE, longKey, QUERY, refusalIn, Stage } from "./stage.ts";
 
 const fill = (from: number) => ({ type: "Fill", from, count: 1, text: "" });
 const marksIn = (stage: Stage) => readdirSync(stage.path("data")).filter((name) => name.startsWith("call-"));
@@ -47,7 +47,7 @@ test("a key stays refused over restarts and restores, until the operator clears 
 
   stage.setFault(undefined);
   await member.start();
-  expect(await stage.list("skipped", "--clear")).toMatchObject([{ index, idempotencyKey: "endless" }]);
+  expect(await stage.list("skipped", "--clear")).toMatchObject([{ index, idempotencyKey: longKey("endless") }]);
   await member.start();
   expect(await stage.list("skipped")).toEqual([]);
   expect(await member.run("endless")).toMatchObject({ status: 200 });

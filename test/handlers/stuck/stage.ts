@@ -197,11 +197,16 @@ export class Member {
 
   /** Sends the command `Run` over HTTP. Returns `undefined` if the process ends first. */
   async run(key: string): Promise<{ readonly status: number; readonly body: Untyped } | undefined> {
-    const headers = { "content-type": "application/json", "idempotency-key": key, connection: "close" };
+    const headers = { "content-type": "application/json", "idempotency-key": longKey(key), connection: "close" };
     const url = `${this.settings["httpAddress"]}/commands/Run`;
     const response = await fetch(url, { method: "POST", body: "{}", headers }).catch(() => undefined);
     return response && { status: response.status, body: await response.json() };
   }
+}
+
+/** The probe has rules, so the server refuses a short idempotency key of an anonymous caller. */
+export function longKey(name: string): string {
+  return name.padEnd(22, "-");
 }
 
 /** What an HTTP caller gets for a command that was skipped in this entry. */
