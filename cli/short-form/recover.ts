@@ -44,7 +44,7 @@ Examples:
     const document =
       source === undefined
         ? (await loadSchemaText(await readTextFile(history), history, output))?.document
-        : await deployedSchema(source, output);
+        : await deployedSchema(source);
     if (document === undefined) return 1;
     const from = source ?? history;
     const last = Object.keys(document.versions).length;
@@ -83,11 +83,11 @@ async function fitsLock(file: string, history: string, output: CommandOutput): P
 }
 
 /** The catalog of a build is read as text, because importing it would run a file that the user has only named. */
-async function deployedSchema(source: string, output: CommandOutput): Promise<SchemaDocument> {
+async function deployedSchema(source: string): Promise<SchemaDocument> {
   const { loadStoredSchema } = await import("../../codegen/schema/stored-schema.ts");
   const { storedSchemaIn } = await import("../state/stored-state.ts");
   let schema = "";
-  if (!/\.[cm]?[jt]s$/.test(source)) schema = await storedSchemaIn(source, output);
+  if (!/\.[cm]?[jt]s$/.test(source)) schema = await storedSchemaIn(source);
   else {
     const line = (await readTextFile(source)).split("\n").find((one) => /^\s*schema: ".*",\s*$/.test(one));
     try {

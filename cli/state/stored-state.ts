@@ -12,6 +12,7 @@ import {
   type SnapshotRecord,
   StateChunks,
 } from "../../runtime/engine/inspection/index.ts";
+import type { LogSource } from "../../runtime/engine/inspection/log-source.ts";
 import type { Inspection } from "../../runtime/protocol/replicated/system-port.ts";
 import { type BackupBytes, readBackup } from "../../runtime/server/backup/backup-file.ts";
 import type { Database } from "../../runtime/service/tables/database.ts";
@@ -35,15 +36,15 @@ export async function withStoredState(
 ): Promise<void> {
   const rows = new RowFiles();
   try {
-    await use(await reading(path, output, rows, (records) => inspectionOf(records, { path, functions, rows }, output)));
+    await use(await reading(path, rows, (records) => inspectionOf(records, { path, functions, rows }, output)));
   } finally {
     rows.close();
   }
 }
 
 /** The text of the schema in the snapshot of a data directory, or in a backup. */
-export function storedSchemaIn(path: string, output: CommandOutput): Promise<string> {
-  return reading(path, output, undefined, async (records) => {
+export function storedSchemaIn(path: string): Promise<string> {
+  return reading(path, undefined, async (records) => {
     const reader = new StateChunks();
     const chunks: Uint8Array[] = [];
     let isWhole = false;
@@ -60,10 +61,9 @@ export function storedSchemaIn(path: string, output: CommandOutput): Promise<str
 /** Lets `use` read the records of a data directory's snapshot or of a backup, with all rows among them. */
 export function withAllRecords<Result>(
   path: string,
-  output: CommandOutput,
   use: (records: AsyncIterable<SnapshotRecord>) => Promise<Result>,
 ): Promise<Result> {
-  return reading(path, output, "records", use);
+  return reading(path, "records", use);
 }
 
 /** Where the rows of a checkpoint go: to a `RowFiles`, among the other records, or nowhere. */
@@ -71,13 +71,12 @@ type RowTarget = RowFiles | "records" | undefined;
 
 async function reading<Result>(
   path: string,
-  output: CommandOutput,
   rows: RowTarget,
   read: (records: AsyncIterable<SnapshotRecord>) => Promise<Result>,
 ): Promise<Result> {
   try {
     const isStore = (await stat(path)).isDirectory() || (await isMemberSource(path));
-    const records = isStore ? directoryRecords(path, rows, output) : backupRecords(fileBytes(path));
+    const records = isStore ? directoryRecords(path, rows) : backupRecords(fileBytes(path));
     return await read(records);
   } catch (cause) {
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
@@ -150,39 +149,43 @@ export async function* fileBytes(path: string): AsyncGenerator<Uint8Array> {
   yield* createReadStream(path);
 }
 
-async function* directoryRecords(
-  directory: string,
-  rows: RowTarget,
-  output: CommandOutput,
-): AsyncGenerator<SnapshotRecord> {
-  const isMember = await isMemberSource(directory);
-  const source = await (isMember ? openMemberSource : openDirectorySource)(directory);
+async function* directoryRecords(path: string, rows: RowTarget): AsyncGenerator<SnapshotRecord> {
+  const member = (await isMemberSource(path)) ? await openMemberSource(path) : undefined;
+  const source = member ?? (await openDirectorySource(path));
+  // The schema is that of the snapshot, but rows must not lack any change.
+  const needsAllChanges = rows !== undefined;
   try {
+    if (needsAllChanges && member !== undefined && member.manifestPath !== path) {
+      const advice = `Give the URL of a member's admin endpoint, or ${member.manifestPath} for the last snapshot alone`;
+      throw new CommandError(`${path} lacks the entries after its last snapshot, which are only in etcd. ${advice}`);
+    }
     const { snapshot } = source;
     const chunks = rows === "records" ? snapshot?.chunks() : chunksWithoutRows(snapshot);
     if (snapshot === undefined || chunks === undefined)
-      throw new CommandError(`${directory} has no snapshot yet. ${CURRENT_STATE}`);
+      throw new CommandError(source.lastIndex === 0 ? NO_ENTRY : `${path} has no snapshot yet. ${CURRENT_STATE}`);
     if (snapshot.onDisk !== undefined && rows instanceof RowFiles) rows.useCheckpoint(await snapshot.onDisk.open());
-    let [index, count] = [0, 0];
     for await (const record of readSnapshot(chunks, snapshot.index)) {
-      if (record.type === "Start") index = record.appliedIndex;
+      if (record.type === "Start" && needsAllChanges) await refuseLaterChanges(path, source, record.appliedIndex);
       yield record;
     }
-    if (isMember) output.printError(`This is the state after entry ${index}. Any later entries are only in etcd.`);
-    for await (const item of readLog(source, index + 1, Number.MAX_SAFE_INTEGER))
-      if (item.type === "gone") count += item.to - item.from + 1;
-      else if (mayChangeState(item.entry)) count += 1;
-    if (count === 0) return;
-    const later = `${count} later ${count === 1 ? "entry is" : "entries are"} left out`;
-    output.printError(
-      `This is the state after entry ${index}: ${later}, which only the service can apply. ${CURRENT_STATE}`,
-    );
   } finally {
     await source.close();
   }
 }
 
+/** A running or killed server has entries after its last snapshot, and applying them needs the service's handlers. */
+async function refuseLaterChanges(path: string, source: LogSource, snapshotIndex: number): Promise<void> {
+  for await (const item of readLog(source, snapshotIndex + 1, Number.MAX_SAFE_INTEGER)) {
+    if (item.type === "entry" && !mayChangeState(item.entry)) continue;
+    const problem = `${path} has changes after its snapshot of entry ${snapshotIndex}, which only the service can apply`;
+    throw new CommandError(`${problem}. ${CURRENT_STATE}. hawser salvage writes the snapshot alone as a backup`);
+  }
+}
+
+export const NO_ENTRY =
+  "the store has had no command yet, so it has neither rows nor a schema: give the URL of the running service's admin endpoint";
+
 const HOST_AND_PORT = /^[^/\\]+:\d+(\/|$)/;
 
 const CURRENT_STATE =
-  "For the current state, give the URL of the running service's admin endpoint, or stop the service cleanly, which takes a snapshot.";
+  "Give the URL of the running service's admin endpoint, or let the service stop cleanly, which takes a snapshot";

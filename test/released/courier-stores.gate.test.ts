@@ -1,7 +1,9 @@
 import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import type { ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { afterEach, describe, expect, test, vi } from "vitest";
+import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { contentOf, unpack } from "./open-store.ts";
 import { courier } from "./programs/courier/courier.ts";
@@ -62,8 +64,15 @@ test.each(["stopped", "killed", "backup", ...archives])("the snapshot of courier
     (name) => !absent.includes(name),
   );
   expect(kinds).toEqual(expect.arrayContaining([...wanted, "Done", "Failed", "Every", "Cron", "claims", "events"]));
-  // The catalog alone lets an operator read the rows.
-  expect(content.events).toEqual(expect.arrayContaining(await printed("rows", directory, "events", "--mid-migration")));
+  // The catalog alone lets an operator read the rows, but not those that entries after the snapshot have changed.
+  const isComplete = kind === "stopped" || kind === "backup";
+  const source = isComplete ? directory : join(newDirectory(), "backup");
+  if (!isComplete) {
+    const refusal = { exitCode: 2, stdout: "", stderr: expect.stringContaining("has changes after its snapshot") };
+    expect(await runHawser(["rows", directory, "events", "--mid-migration"])).toMatchObject(refusal);
+    await runHawser(["salvage", directory, "--out", source]);
+  }
+  expect(content.events).toEqual(expect.arrayContaining(await printed("rows", source, "events", "--mid-migration")));
 });
 
 test.each(["killed", ...archives])("the log of courier-%s has each kind", async (kind) => {

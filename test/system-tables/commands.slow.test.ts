@@ -90,8 +90,10 @@ describe("hawser rows", () => {
     const club = await serve(built);
     await club.server.snapshot();
     for (const row of users(2)) await club.run(({ tables }) => tables.users.put(row));
-    const later = expect.stringContaining("2 later entries are left out");
-    expect(await hawser("rows", club.directory, "users")).toMatchObject({ exitCode: 0, stdout: "", stderr: later });
+    const later = { exitCode: 2, stdout: "", stderr: expect.stringContaining("has changes after its snapshot") };
+    for (const args of [["users"], [], ["--sqlite", join(newDirectory(), "out.db")]])
+      expect(await hawser("rows", club.directory, ...args)).toMatchObject(later);
+    expect(await hawser("jobs", club.directory)).toMatchObject(later);
     expect((await hawser("rows", club.directory, "users", "1", "--delete")).stderr).toContain("only a running service");
     const bare = club.url.replace("http://", "");
     expect((await hawser("rows", bare)).stderr).toContain(`needs its full URL, such as http://${bare}`);

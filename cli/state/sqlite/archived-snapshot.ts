@@ -41,7 +41,7 @@ export async function withArchivedSnapshot<Result>(
   );
   try {
     const result = await withIntactFiles(archive, wanted, output.printError, async (plan) => {
-      if (await hasLaterChanges(archive, plan)) reportLaterChanges(plan, values, output);
+      if (await hasLaterChanges(archive, plan)) throw laterChangesError(plan);
       return use(backupRecords(snapshotBytes(archive, plan)));
     });
     if (result === undefined) throw new CommandError(`${archive.name} has no state of a continuous backup`);
@@ -56,13 +56,10 @@ async function hasLaterChanges(archive: Archive, plan: RestorePlan): Promise<boo
   return false;
 }
 
-/** The snapshot will do for a user who has named no moment, as it does for a data directory. */
-function reportLaterChanges({ snapshot }: RestorePlan, { at }: ArchiveValues, output: CommandOutput): void {
+function laterChangesError({ snapshot }: RestorePlan): CommandError {
   const problem = `only the service's code can apply the entries after the snapshot of ${timeOf(snapshot.atUnixMs)}`;
-  const advice = "name its program, as in --server dist/server.js";
-  if (at !== undefined)
-    throw new CommandError(`${problem}: ${advice}, or take the snapshot with --at ${snapshot.index}`);
-  output.printError(`warning: the latest changes are left out, because ${problem}: ${advice}`);
+  const advice = `name its program, as in --server dist/server.js, or take the snapshot with --at ${snapshot.index}`;
+  return new CommandError(`${problem}: ${advice}`);
 }
 
 function replayFlags(address: string, { at, chain, "accept-end": acceptsEnd }: ArchiveValues): readonly string[] {

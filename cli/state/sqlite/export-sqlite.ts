@@ -5,6 +5,7 @@
 import type { DatabaseSync } from "node:sqlite";
 import { setImmediate } from "node:timers/promises";
 import type { SnapshotRecord } from "../../../runtime/engine/inspection/index.ts";
+import type { Leader } from "../../cluster/admin-client.ts";
 import type { CommandOutput } from "../../command.ts";
 import { asCommandError, timeOf } from "../../describe.ts";
 import { withProgress } from "../../progress.ts";
@@ -26,8 +27,8 @@ export async function exportSqlite(request: SqliteExport, output: CommandOutput)
   const job = new Export(request);
   try {
     await checkTarget(request.path);
-    const write = (records: AsyncIterable<SnapshotRecord>) =>
-      writeDatabase(request.path, output, (database) => job.fill(database, records));
+    const write = (records: AsyncIterable<SnapshotRecord>, leader?: Leader) =>
+      writeDatabase(request.path, output, (database) => job.fill(database, records, leader));
     const summary = await withProgress(
       output,
       (seconds) => `${job.step} after ${seconds} s`,
@@ -48,9 +49,13 @@ class Export {
   }
 
   /** Returns a line that says what the database has. */
-  async fill(database: DatabaseSync, records: AsyncIterable<SnapshotRecord>): Promise<string> {
+  async fill(
+    database: DatabaseSync,
+    records: AsyncIterable<SnapshotRecord>,
+    leader: Leader | undefined,
+  ): Promise<string> {
     const { path, values } = this.#request;
-    await using snapshot = await SnapshotTables.open(records, values.functions, this.#request.tables);
+    await using snapshot = await SnapshotTables.open(records, leader, values.functions, this.#request.tables);
     const tables = new Map(snapshot.chosen.map((table) => [table, new SqliteTable(database, table)]));
     let rowCount = 0;
     for await (const rows of snapshot.rows()) {
@@ -68,13 +73,14 @@ class Export {
     recordHead(database, snapshot.head);
     const { entry, atUnixMs } = snapshot.head;
     const contents = `${countText(rowCount, "row")} in ${countText(tables.size, "table")}`;
-    return `${path} has ${contents}, as of entry ${entry} of ${timeOf(atUnixMs)}`;
+    const moment = atUnixMs === undefined ? "before the first entry" : `as of entry ${entry} of ${timeOf(atUnixMs)}`;
+    return `${path} has ${contents}, ${moment}`;
   }
 }
 
 /** No name of a schema has an underscore, so this table never takes another's. */
 function recordHead(database: DatabaseSync, { service, version, entry, atUnixMs }: SnapshotHead): void {
   database.exec("CREATE TABLE _hawser (service TEXT, version INTEGER, entry INTEGER, at TEXT)");
-  const at = sqliteTimeOf(atUnixMs, "ms");
+  const at = atUnixMs === undefined ? null : sqliteTimeOf(atUnixMs, "ms");
   database.prepare("INSERT INTO _hawser VALUES (?, ?, ?, ?)").run(service, version, entry, at);
 }

@@ -2,7 +2,7 @@
 import { stat } from "node:fs/promises";
 import { isMemberSource, type SnapshotRecord } from "../../../runtime/engine/inspection/index.ts";
 import { Archive } from "../../../runtime/server/archive/archive.ts";
-import { findLeader } from "../../cluster/admin-client.ts";
+import { findLeader, type Leader } from "../../cluster/admin-client.ts";
 import type { CommandOutput } from "../../command.ts";
 import { refuseOptions, type Source, type StateValues } from "../source.ts";
 import { backupRecords, withAllRecords } from "../stored-state.ts";
@@ -13,21 +13,24 @@ export interface SnapshotChoice {
   readonly values: StateValues & ArchiveValues;
 }
 
+/** `leader` is the member that has sent the records, if the source is a running service. */
+type Use<Result> = (records: AsyncIterable<SnapshotRecord>, leader?: Leader) => Promise<Result>;
+
 /** `use` is called again if it fails at a damaged file of an archive, and others can replace that file. */
 export async function withSnapshot<Result>(
   { source, values }: SnapshotChoice,
   output: CommandOutput,
-  use: (records: AsyncIterable<SnapshotRecord>) => Promise<Result>,
+  use: Use<Result>,
 ): Promise<Result> {
   const archive = await archiveAddressIn(source);
   if (archive !== undefined) return withArchivedSnapshot(archive, values, output, use);
   refuseOptions("rows", values, ["at", "accept-end", "chain", "server"], "without an archive");
-  if ("path" in source) return withAllRecords(source.path, output, use);
+  if ("path" in source) return withAllRecords(source.path, use);
   const leader = await findLeader("rows", source.urls, values);
   async function* download(): AsyncGenerator<Uint8Array> {
     yield* await leader.read("api/backup?export");
   }
-  return use(backupRecords(download()));
+  return use(backupRecords(download()), leader);
 }
 
 async function archiveAddressIn(source: Source): Promise<string | undefined> {

@@ -9,18 +9,21 @@ import { ReleaseRows } from "../../../runtime/service/conversions/release-rows.t
 import { existsIn, type FamilyCodec, type TableDefinition } from "../../../runtime/service/definition.ts";
 import { stateJsonOf } from "../../../runtime/service/inspection/state-json.ts";
 import { rowIn } from "../../../runtime/service/tables/stored-table.ts";
+import type { Leader } from "../../cluster/admin-client.ts";
 import { CommandError } from "../../command.ts";
 import { type Column, columnsOf } from "../csv/columns.ts";
+import { served } from "../lists.ts";
 import { needsService, type StoredDefinition, storedDefinition } from "../stored-definition.ts";
+import { NO_ENTRY } from "../stored-state.ts";
 import { shapeInVersion, tableShapeOf } from "../table-shape.ts";
 
 export interface SnapshotHead {
   readonly service: string;
   /** The active version of the service. */
   readonly version: number;
-  /** The last entry that the snapshot contains, and its time. */
+  /** The last entry that the snapshot contains, and its time. A new store has entry 0, and no time. */
   readonly entry: number;
-  readonly atUnixMs: number;
+  readonly atUnixMs: number | undefined;
 }
 
 export interface ExportedTable {
@@ -55,12 +58,13 @@ export class SnapshotTables {
   /** Reads up to the first row. If `wanted` is empty, all tables are chosen. Throws a CommandError. */
   static async open(
     records: AsyncIterable<SnapshotRecord>,
+    leader: Leader | undefined,
     functions: string | undefined,
     wanted: readonly string[],
   ): Promise<SnapshotTables> {
     const messages = messagesIn(records);
     try {
-      const { catalog, ...state } = await readHead(messages);
+      const { catalog, ...state } = await readHead(messages, leader);
       const definition = await storedDefinition(catalog, functions);
       // A new store has no version of the schema until its first entry, and no rows either.
       const release = catalog.schemaVersion ?? Math.max(...definition.versions);
@@ -150,14 +154,24 @@ async function* messagesIn(records: AsyncIterable<SnapshotRecord>): AsyncGenerat
 
 async function readHead(
   messages: AsyncGenerator<Message>,
+  leader: Leader | undefined,
 ): Promise<Omit<SnapshotHead, "service"> & { readonly catalog: Catalog }> {
   const start = (await messages.next()).value;
   const service = (await messages.next()).value;
   const catalog = (await messages.next()).value;
   if (start?.type === "Start" && service?.type === "Service" && catalog?.type === "Catalog")
     return { entry: start.appliedIndex, version: service.version, atUnixMs: service.newestAt, catalog };
+  if (start?.type === "Start" && start.appliedIndex === 0) return headOfNewStore(leader);
   const why = "only a service() writes one, and in 0.5.0 or before only with systemTables";
   throw new CommandError(`the state has no catalog that describes its rows; ${why}`);
+}
+
+/** A store has no catalog until its first entry, so only the running service knows its tables. */
+async function headOfNewStore(leader: Leader | undefined): ReturnType<typeof readHead> {
+  if (leader === undefined) throw new CommandError(NO_ENTRY);
+  const { schema, shapes } = await served(leader).schema();
+  const catalog = { type: "Catalog", schema, json: JSON.stringify(shapes), layouts: [] } as const;
+  return { entry: 0, version: leader.version ?? 1, atUnixMs: undefined, catalog };
 }
 
 async function exportedTable(

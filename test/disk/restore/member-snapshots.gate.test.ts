@@ -37,9 +37,10 @@ describeWithEtcd("a member's snapshots", () => {
     await Promise.all(NAMES.map((name) => cluster.wipe(name)));
     const before = contentOf(saved);
 
-    const rows = await runHawser(["rows", saved, "counts.byMail"]);
-    expect(rows.stdout.match(/\n/g)).toHaveLength(300);
-    expect(rows.stderr).toContain("later entries are only in etcd");
+    const refusal = await runHawser(["rows", saved, "counts.byMail"]);
+    expect(refusal).toMatchObject({ exitCode: 2, stdout: "", stderr: expect.stringContaining("only in etcd") });
+    const [manifest = ""] = /\S+\.manifest/.exec(refusal.stderr) ?? [];
+    expect((await runHawser(["rows", manifest, "counts.byMail"])).stdout.match(/\n/g)).toHaveLength(300);
     expect((await runHawser(["log", saved])).stdout.match(/mail/g)?.length).toBeGreaterThanOrEqual(300);
 
     const { prefix } = Object.assign(cluster.store, { prefix: newPrefix() });

@@ -74,11 +74,10 @@ test("an encrypted archive gives its snapshot, and with the service's program an
 
   expect(await refused(archive, path)).toContain("set HAWSER_BACKUP_KEY");
   vi.stubEnv("HAWSER_BACKUP_KEY", key);
-  expect(await exported(archive, path)).toMatch(/warning: the latest changes are left out.*--server/);
-  const [total, snapshot] = state();
-  expect(total).toBe(0);
+  const [, snapshot] = /--server .* take the snapshot with --at (\d+)/.exec(await refused(archive, path)) ?? [];
   expect(await refused(archive, path, "--at", `${entries[1]}`)).toContain(`take the snapshot with --at ${snapshot}`);
-  expect(await exported(archive, path, "--at", `${snapshot}`)).not.toContain("warning");
+  await exported(archive, path, "--at", `${snapshot}`);
+  expect(state()).toEqual([0, Number(snapshot)]);
 
   await exported(archive, path, "--server", program);
   expect(state()[0]).toBe(7);
@@ -97,7 +96,7 @@ test("an encrypted archive gives its snapshot, and with the service's program an
 
   await client.$close();
   await server.stop();
-  expect(await exported(archive, path)).not.toContain("warning");
+  await exported(archive, path);
   expect(state()[0]).toBe(7);
 
   project.edit("commands:", "commands:\n  Close: {}");

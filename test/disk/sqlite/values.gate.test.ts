@@ -9,7 +9,7 @@ import { edgeLine, edgeSchema } from "../../support/edge-values.ts";
 import { serveThings } from "../../support/served-things.ts";
 import type { Untyped } from "../../support/short-project.ts";
 import { exported, openDatabase, refused, select, useOperatorToken } from "../../support/sqlite-export.ts";
-import { fullRow, schemas } from "../../support/type-cases.ts";
+import { fullRow, MS, schemas } from "../../support/type-cases.ts";
 
 beforeEach(useOperatorToken);
 
@@ -27,12 +27,12 @@ test.each(["short", "long"] as const)("each type of the %s form has its SQLite t
   expect(await exported(url, path)).toMatch(/has 2 rows in 1 table, as of entry \d+ of 20/);
   const statement = openDatabase(path).prepare("SELECT * FROM things ORDER BY id");
   const [full, empty] = statement.all();
-  const at = "2026-01-31 09:30:00.000";
+  const at = "2026-01-31 09:30:00";
   expect({ ...full }).toEqual({
     ...fullRow,
     flag: 1,
     at,
-    born: "1890-01-01 00:00:00.000",
+    born: "1890-01-01 00:00:00",
     raw: Uint8Array.of(0xde, 0xad),
     tags: JSON.stringify(fullRow["tags"]),
     grid: "[[1],[46023]]",
@@ -101,12 +101,58 @@ test("values at the edges of their types arrive exactly, and sort in their order
   expect(select(path, "SELECT date(nano) FROM things WHERE nano NOT NULL")).toEqual([["2026-01-31"]]);
 });
 
-test("a time is the text that SQLite itself writes for it", async () => {
-  const statement = openDatabase(":memory:").prepare("SELECT datetime(? / 1000.0, 'unixepoch', 'subsec') AS text");
-  const property = fc.property(fc.integer({ min: Date.UTC(1000, 0), max: Date.UTC(10_000, 0) - 1 }), (unixMs) => {
-    expect(sqliteTimeOf(unixMs, "ms")).toBe(statement.get(unixMs).text);
+test("a time is the text that SQLite itself writes for it, in each unit", async () => {
+  const statement = openDatabase(":memory:").prepare(
+    "SELECT datetime(:ms / 1000.0, 'unixepoch') AS whole, datetime(:ms / 1000.0, 'unixepoch', 'subsec') AS exact",
+  );
+  const seconds = fc.integer({ min: Date.UTC(1000, 0) / 1000, max: Date.UTC(10_000, 0) / 1000 - 1 });
+  const property = fc.property(seconds, fc.constantFrom(0, 1, 10, 500, 999), (second, fraction) => {
+    const ms = second * 1000 + fraction;
+    const { whole, exact } = statement.get({ ms });
+    const texts = [sqliteTimeOf(ms, "ms"), sqliteTimeOf(`${ms}000`, "us"), sqliteTimeOf(`${ms}000000`, "ns")];
+    expect(texts).toEqual(texts.map(() => (fraction === 0 ? whole : exact)));
   });
   await fc.assert(property);
+});
+
+test("queries give the right rows at their bounds", async () => {
+  const { put, url, path } = await serve(`service: things
+types:
+  Visit: { fields: { at: time, big: u64, low: i64 } }
+tables:
+  things: { fields: { id: id, at: time, big: u64, visit: Visit, bigs: list<u64> } }
+commands:
+  Run: {}
+`);
+  const bigs = ["5", "100", "9007199254740993", "9223372036854775808", "18446744073709551615"];
+  const rows = [-1000, -1, 0, 1, 1000].map((distance, id) => {
+    const [at, big] = [MS + distance, bigs[id]];
+    const low = id === 0 ? "-9223372036854775808" : `-${id}`;
+    return JSON.stringify({ id, at, big, visit: { at, big, low }, bigs: [big] });
+  });
+  expect(await put(rows.join("\n"))).toMatchObject({ exitCode: 0 });
+  await exported(url, path);
+  const ids = (condition: string) => select(path, `SELECT id FROM things WHERE ${condition} ORDER BY id`).join("");
+  const bound = "datetime('2026-01-31T10:30+01:00')";
+  for (const at of ["at", "visit ->> 'at'"]) {
+    const answers = ["<", "<=", "=", ">=", ">"].map((operator) => ids(`${at} ${operator} ${bound}`));
+    expect(answers, at).toEqual(["01", "012", "2", "234", "34"]);
+    expect(ids(`${at} BETWEEN datetime('2026-01-31T09:29:59Z') AND ${bound}`)).toBe("012");
+  }
+  for (const big of ["big", "visit ->> 'big'", "bigs ->> 0"]) {
+    const conditions = ["< 100", "= 100", "> 100", "= 9007199254740992", "= 9007199254740993", "= big"];
+    const answers = conditions.map((condition) => ids(`${big} ${condition}`));
+    expect(answers, big).toEqual(["0", "1", "234", "", "2", "01234"]);
+    expect(select(path, `SELECT id FROM things ORDER BY ${big}`).join("")).toBe("01234");
+  }
+  expect([ids("visit ->> 'low' < -3"), ids("visit ->> 'low' = -9223372036854775807 - 1")]).toEqual(["04", "0"]);
+});
+
+test("a service that has had no command gives empty tables", async () => {
+  const { url, path, server } = await serve(schemas.short);
+  expect(await exported(url, path)).toContain("has 0 rows in 1 table");
+  expect(server.appliedIndex).toBe(0);
+  expect(select(path, "SELECT count(id), count(at) FROM things")).toEqual([[0, 0]]);
 });
 
 test("keys and indexes carry over, whatever their names", async () => {
