@@ -1,10 +1,11 @@
+import { isUtf8 } from "node:buffer";
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import { stripVTControlCharacters } from "node:util";
 import { reasonOf } from "../../codegen/output.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
-import { LineError, LineSplitter } from "../state/text-lines.ts";
+import { LineError, linesOf } from "../state/text-lines.ts";
 import { AdapterError } from "./answers.ts";
 import { shortened } from "./differences.ts";
 import { lineBytesMax, noiseLinesMax } from "./limits.ts";
@@ -106,24 +107,30 @@ export class AdapterProcess {
 /** Yields the lines that begin with a brace. It shows the others, such as the banner of a build tool, to the user. */
 async function* answerLines(stdout: Readable, output: CommandOutput): AsyncGenerator<string, void> {
   let noiseLines = 0;
-  for await (const line of linesOf(stdout)) {
+  for await (const line of printedLines(stdout)) {
     // A build tool may reset its colours after its last line.
-    const start = Math.max(0, line.text.indexOf("{"));
-    const text = stripVTControlCharacters(line.text.slice(0, start)) + line.text.slice(start);
+    const start = Math.max(0, line.indexOf("{"));
+    const text = stripVTControlCharacters(line.slice(0, start)) + line.slice(start);
     if (text.startsWith("{")) yield text;
     else if (++noiseLines <= noiseLinesMax) output.printError(`adapter: ${shortened(text)}`);
     else if (noiseLines === noiseLinesMax + 1) output.printError("adapter: … (use standard error for longer logs)");
   }
 }
 
-async function* linesOf(stdout: Readable): AsyncGenerator<{ readonly text: string }, void> {
-  const splitter = new LineSplitter(lineBytesMax, (line) => !line.includes("{"));
+/** Yields the lines that are not blank. Only an answer must be UTF-8, because a build tool may print in another encoding. */
+async function* printedLines(stdout: Readable): AsyncGenerator<string, void> {
+  const problem = `the adapter printed a line that is not UTF-8, or has more than ${lineBytesMax} bytes`;
   try {
-    for await (const chunk of stdout) yield* splitter.push(chunk);
-    yield* splitter.end();
+    // In Latin-1 each byte is one character.
+    for await (const lines of linesOf(stdout.setEncoding("latin1"), lineBytesMax))
+      for (const { text } of lines) {
+        const bytes = Buffer.from(text, "latin1");
+        if (text.includes("{") && !isUtf8(bytes)) throw new AdapterError(problem);
+        const line = bytes.toString().trim();
+        if (line !== "") yield line;
+      }
   } catch (error) {
-    if (!(error instanceof LineError)) throw error;
-    throw new AdapterError(`the adapter printed a line that is not UTF-8, or has more than ${lineBytesMax} bytes`);
+    throw error instanceof LineError ? new AdapterError(problem) : error;
   }
 }
 

@@ -14,10 +14,12 @@ export interface AdminCommandLine {
 
 /** The service has refused a line, or the admin command that begins with it. */
 export class RefusedLine extends Error {
+  readonly problem: string;
   readonly line: AdminCommandLine | undefined;
 
   constructor(problem: string, line: AdminCommandLine | undefined) {
     super(line === undefined ? problem : `${line.name}: ${problem}`);
+    this.problem = problem;
     this.line = line;
   }
 }

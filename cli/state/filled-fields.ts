@@ -3,7 +3,7 @@ import { formerNameIn } from "../../runtime/service/inspection/row-shapes.ts";
 import { CommandError } from "../command.ts";
 import { jsonOfCell } from "./csv/cells.ts";
 import { columnsOf } from "./csv/columns.ts";
-import { fillAdvice, namesOf } from "./csv/header.ts";
+import { namesOf } from "./csv/header.ts";
 import { named } from "./import-json.ts";
 import type { TimeOptions } from "./import-times.ts";
 import type { TableShape } from "./table-shape.ts";
@@ -23,7 +23,7 @@ export function filledFieldsOf(
     isRaw: true,
     decimal: { mark: ".", source: "--fill" },
     hasCommas: true,
-    exactColumns: new Set([]),
+    isExport: false,
     times: { ...times, warn, isExport: false },
   } as const;
   const filled = new Map<string, string>();
@@ -57,17 +57,8 @@ export function withFilledFields(line: string, filled: FilledFields, { row }: Ta
   return `{${added}${separator}${line.slice(1)}`;
 }
 
-/** Advice for a refused line of JSON; `undefined` unless it lacks a required field. */
-export function adviceForLine(line: string, shape: TableShape, version: number): string | undefined {
-  const object = objectIn(line);
-  if (object === undefined) return undefined;
-  const required = columnsOf(shape, version).filter(({ mayBeLeftOut, isRemoved }) => !mayBeLeftOut && !isRemoved);
-  const missing = required.filter((column) => !namesOf(column).some((name) => Object.hasOwn(object, name)));
-  return missing.length === 0 ? undefined : fillAdvice(missing.map(({ name }) => name));
-}
-
 /** The service says what is wrong with a line that is not JSON. */
-function objectIn(line: string): object | undefined {
+export function objectIn(line: string): object | undefined {
   try {
     return Object(JSON.parse(line));
   } catch {

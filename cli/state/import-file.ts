@@ -1,5 +1,4 @@
 import { fstatSync, statSync } from "node:fs";
-import { setImmediate } from "node:timers/promises";
 import { limits } from "../../runtime/admin/limits.ts";
 import { CommandError } from "../command.ts";
 import type { InputFile } from "../input-file.ts";
@@ -8,9 +7,8 @@ import type { CsvOptions } from "./csv/dialect.ts";
 import { type FilledFields, withFilledFields } from "./filled-fields.ts";
 import { importedRow } from "./import-json.ts";
 import type { TimeOptions, TimeRules } from "./import-times.ts";
-import { Spool } from "./spool.ts";
 import type { TableShape } from "./table-shape.ts";
-import { decoded, inUtf8, LineError, LineSplitter, type TextLine } from "./text-lines.ts";
+import { decoded, LineError, linesOf, type Report, type TextLine } from "./text-lines.ts";
 import { ValueError } from "./value-error.ts";
 
 export interface FileOptions {
@@ -32,6 +30,8 @@ export interface FileContext {
   /** The version that the rows must have. */
   readonly version: number;
   readonly warn: (text: string) => void;
+  readonly note: (text: string) => void;
+  readonly report: Report;
 }
 
 /** Some consecutive rows of a file, as the JSON that the service takes. */
@@ -43,7 +43,7 @@ export interface RowBatch {
   readonly isDue?: boolean;
 }
 
-/** Throws `LineError`, or a CommandError. */
+/** Leaves out the rows whose problems it reports. Throws `LineError` if it cannot go on, or a CommandError. */
 export function batchesOf(file: InputFile, options: FileOptions, context: FileContext): AsyncIterable<RowBatch> {
   return options.csv === undefined ? jsonBatches(file, options, context) : csvBatches(file, options, context);
 }
@@ -54,28 +54,18 @@ async function* csvBatches(file: InputFile, options: FileOptions, context: FileC
   if (size > CSV_BYTES_MAX) throw tooLarge(file, String(size));
   const { columnsOf } = await import("./csv/columns.ts");
   const { readCsv } = await import("./csv/read-csv.ts");
-  const { RECORD_LENGTH_MAX } = await import("./csv/records.ts");
-  const columns = columnsOf(context.shape as TableShape, context.version);
-  const chunks = encoding === undefined ? limited(file) : inUtf8(limited(file), encoding);
-  const versionOf = (marked: number | undefined) => options.version ?? marked ?? context.version;
-  // CSV is read twice. A pipe does not allow that, and a file could change in between.
-  const copy = new Spool<string>();
-  try {
-    for await (const text of decoded(chunks, RECORD_LENGTH_MAX)) copy.append(text);
-    for (const batch of readCsv(copy, columns, {
-      ...csv,
-      times,
-      versionOf,
-      filled: context.filled,
-      warn: context.warn,
-    })) {
-      yield batch;
-      // Lets the timer of the progress run.
-      await setImmediate();
-    }
-  } finally {
-    copy.close();
-  }
+  const { shape, version, filled, warn, note, report } = context;
+  const versionOf = (marked: number | undefined) => options.version ?? marked ?? version;
+  const pieces = decoded(limited(file), encoding, report);
+  yield* readCsv(pieces, columnsOf(shape as TableShape, version), {
+    ...csv,
+    times,
+    versionOf,
+    filled,
+    warn,
+    note,
+    report,
+  });
 }
 
 async function* limited(file: InputFile): AsyncGenerator<Uint8Array> {
@@ -91,39 +81,41 @@ function tooLarge({ name }: InputFile, size: string): CommandError {
   return new CommandError(`${name} has ${size} bytes, the limit for CSV is ${CSV_BYTES_MAX}: split it`);
 }
 
-async function* jsonBatches(
-  file: InputFile,
-  options: FileOptions,
-  { shape, filled, warn }: FileContext,
-): AsyncGenerator<RowBatch> {
+async function* jsonBatches(file: InputFile, options: FileOptions, context: FileContext): AsyncGenerator<RowBatch> {
   const { path, encoding, times } = options;
+  const { shape, filled, warn } = context;
   const isPipe = fileSizeOf(path) === undefined;
-  const splitter = new LineSplitter(limits.adminOrderBytesMax);
   // An export of JSON lines tells its user to import it with --rows-version.
   const rules: TimeRules = { ...times, isExport: options.version !== undefined, warn, confirmedFields: new Set() };
-  const rowOf = ({ number, text }: TextLine): TextLine => {
-    if (!text.startsWith("{") || text === "{") {
-      const cure = /^[[{]/.test(text) ? "jq -c writes such lines" : "for CSV, give --csv";
-      throw new LineError(number, `each line must be one complete object; ${cure}`);
-    }
-    try {
-      if (shape === undefined) return { number, text };
-      return { number, text: importedRow(filled ? withFilledFields(text, filled, shape) : text, shape, rules) };
-    } catch (error) {
-      throw error instanceof ValueError ? new LineError(number, error.message) : error;
-    }
+  const jsonOf = (text: string): string => {
+    if (!text.startsWith("{") || text === "{")
+      throw new ValueError("each line must be one complete object: jq -c writes such lines. For CSV, give --csv");
+    if (shape === undefined) return text;
+    return importedRow(filled ? withFilledFields(text, filled, shape) : text, shape, rules);
+  };
+  let hasProblem = false;
+  const report: Report = (problem) => {
+    hasProblem = true;
+    context.report(problem);
   };
   let count = 0;
-  for await (const chunk of encoding === undefined ? file.chunks : inUtf8(file.chunks, encoding)) {
+  for await (const lines of linesOf(decoded(file.chunks, encoding, report), limits.adminOrderBytesMax)) {
     const rows: TextLine[] = [];
-    for (const line of splitter.push(chunk)) {
-      rows.push(rowOf(line));
+    for (const { number, text: line } of lines) {
+      // `trim` also removes byte order marks, of which joined files have several.
+      const text = line.trim();
+      if (text === "") continue;
+      try {
+        rows.push({ number, text: jsonOf(text) });
+      } catch (error) {
+        if (!(error instanceof ValueError)) throw error;
+        report(new LineError(number, error.message));
+      }
       count += 1;
       if (isPipe && count % BATCH_LINES === 0) yield { rows: rows.splice(0), absent: [], isDue: true };
     }
-    yield { rows, absent: [] };
+    yield { rows, absent: [], isDue: isPipe && hasProblem };
   }
-  yield { rows: Array.from(splitter.end(), rowOf), absent: [] };
 }
 
 /** `undefined` unless the input is a regular file. */

@@ -2,6 +2,7 @@ import { getHeapStatistics } from "node:v8";
 import type { RowFacts } from "../../runtime/protocol/replicated/system-port.ts";
 import { type AdminCommandLine, RefusedLine } from "./admin-commands.ts";
 import { LineIndex } from "./line-index.ts";
+import { LineError, type Report } from "./text-lines.ts";
 
 /** A row of a file, as JSON. */
 export interface RowLine extends AdminCommandLine {
@@ -37,13 +38,16 @@ export class ImportPlan {
     this.#onlyNew = onlyNew;
   }
 
-  /** Throws `RefusedLine` if an earlier line has the row's key, or one of its unique values. */
+  /** Throws `LineError` if an earlier line has the row's key, or one of its unique values. */
   add(line: RowLine, { key, isStored, uniques: given }: Omit<RowFacts, "ids">): void {
     // A row that appears twice with the same values loses nothing.
     if (this.#byText.claim(line.text, line.number) !== undefined) return;
     const first = this.#byKey.claim(key, line.number);
     if (first !== undefined)
-      throw new RefusedLine(`line ${first} has the key ${key} too. To apply both lines in turn, give --in-order`, line);
+      throw new LineError(
+        line.number,
+        `line ${first} has the key ${key} too. To apply both lines in turn, give --in-order`,
+      );
     const uniques = this.#onlyNew && isStored ? [] : given;
     for (const { index, value } of uniques) {
       if (isStored) this.#releases.claim(index + key, line.number);
@@ -63,10 +67,10 @@ export class ImportPlan {
 
   /**
    * The other rows, to be put after all free ones. The rows of a group exchange values in a cycle, so they must share one
-   * log entry. Throws `RefusedLine` for a value that a stored row keeps.
+   * log entry. Reports each value that a stored row keeps.
    */
-  blockedGroups(): readonly (readonly RowLine[])[] {
-    const awaited = new Map([...this.#blocked.values()].map((row) => [row.line, this.#awaitedBy(row)]));
+  blockedGroups(report: Report): readonly (readonly RowLine[])[] {
+    const awaited = new Map([...this.#blocked.values()].map((row) => [row.line, this.#awaitedBy(row, report)]));
     return components(awaited).map((group) => group.sort((one, other) => one.number - other.number));
   }
 
@@ -78,19 +82,20 @@ export class ImportPlan {
     throw new RefusedLine(`${problem}: raise --max-old-space-size in NODE_OPTIONS`, row.line);
   }
 
-  #awaitedBy({ line, uniques }: BlockedRow): readonly RowLine[] {
+  #awaitedBy({ line, uniques }: BlockedRow, report: Report): readonly RowLine[] {
     return uniques.flatMap(({ index, value, holder }) => {
       if (holder === undefined) return [];
       const releasing = this.#releases.get(index + holder);
       if (releasing !== undefined) return this.#blocked.get(releasing)?.line ?? [];
       const other = this.#byKey.get(holder);
       const keeps = other === undefined ? "" : `, which line ${other} does not change`;
-      throw this.#conflict(line, index, `the stored row ${holder} has ${value}${keeps}`);
+      report(this.#conflict(line, index, `the stored row ${holder} has ${value}${keeps}`));
+      return [];
     });
   }
 
-  #conflict(line: RowLine, index: string, problem: string): RefusedLine {
-    return new RefusedLine(`${this.#table}.${index} is unique, and ${problem}`, line);
+  #conflict(line: RowLine, index: string, problem: string): LineError {
+    return new LineError(line.number, `${this.#table}.${index} is unique, and ${problem}: change one of the two rows`);
   }
 }
 

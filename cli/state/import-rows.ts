@@ -1,9 +1,4 @@
-import {
-  type CheckedRows,
-  type RowFacts,
-  type TableSummary,
-  VERSION_PROPERTY,
-} from "../../runtime/protocol/replicated/system-port.ts";
+import { type RowFacts, type TableSummary, VERSION_PROPERTY } from "../../runtime/protocol/replicated/system-port.ts";
 import { lastIdAbove } from "../../runtime/protocol/shared/imported-ids.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { inputFile } from "../input-file.ts";
@@ -11,15 +6,17 @@ import { withProgress } from "../progress.ts";
 import { countText } from "../schema/schema-file.ts";
 import { escaped } from "../store/log-lines.ts";
 import { type AdminCommandLine, type AdminCommands, inBatches, RefusedLine } from "./admin-commands.ts";
-import { adviceForLine, filledFieldsOf } from "./filled-fields.ts";
+import { filledFieldsOf } from "./filled-fields.ts";
+import { type CheckAnswer, ImportCheck, REFUSALS_MAX } from "./import-check.ts";
 import { batchesOf, type FileOptions, type RowBatch } from "./import-file.ts";
 import { importedRow } from "./import-json.ts";
 import { ImportPlan, type RowLine } from "./import-plan.ts";
+import { ImportProblems } from "./import-problems.ts";
 import { served } from "./lists.ts";
+import { MissingFields } from "./missing-fields.ts";
 import { parametersOf } from "./source.ts";
 import { SpooledRows } from "./spooled-rows.ts";
 import { type TableShape, tableShapeOf } from "./table-shape.ts";
-import { LineError } from "./text-lines.ts";
 import { ValueError } from "./value-error.ts";
 
 export interface ImportOptions extends FileOptions {
@@ -46,10 +43,12 @@ export async function importRows(
   const needsShape = (options.csv ?? options.fills) !== undefined || Object.values(options.times).some(Boolean);
   const shape = needsShape || summary ? await tableShapeOf(schema, options.table) : undefined;
   const file = inputFile(options.path);
-  const rowImport = new Import(orders, options, summary, file.name, output);
+  const rowImport = new Import(orders, options, { summary, shape }, file.name, output);
   const rowsVersion = options.version ?? orders.leader.version ?? 1;
   try {
-    const context = { version: rowsVersion, warn: (text: string) => rowImport.note(`warning: ${text}`) };
+    const note = (text: string) => rowImport.note(text);
+    const warn = (text: string) => note(`warning: ${text}`);
+    const context = { version: rowsVersion, note, warn, report: rowImport.problems.report };
     const filled = shape && options.fills && filledFieldsOf(options.fills, { ...context, shape }, options.times);
     const batches = batchesOf(file, options, { ...context, shape, filled });
     if (options.was !== undefined) await rowImport.repair(batches, storedRowIn(options.was, shape));
@@ -60,13 +59,9 @@ export async function importRows(
         () => rowImport.put(batches),
       );
   } catch (error) {
-    const isRefused = error instanceof RefusedLine || error instanceof LineError;
-    const column = error instanceof LineError && error.column !== undefined ? `, column ${error.column}` : "";
-    const place = error instanceof LineError ? `${file.name}, line ${error.number}${column}: ` : "";
-    if (isRefused) output.printError(escaped(place + error.message));
-    const refusedText = error instanceof RefusedLine && options.was === undefined ? error.line?.text : undefined;
-    const advice = shape && refusedText && adviceForLine(refusedText, shape, rowsVersion);
-    if (advice) output.printError(advice);
+    const isRefused = error instanceof RefusedLine || error instanceof RefusedFile;
+    for (const text of rowImport.problemTexts()) output.printError(escaped(text));
+    if (error instanceof RefusedLine) output.printError(escaped(error.message));
     if (options.was === undefined && (isRefused || orders.doneCount > 0)) {
       const done = orders.doneCount === 0 ? "No row is" : `${orders.doneCount} of the rows are`;
       const next = isRefused ? ". Fix the cause, and" : " for sure. You can";
@@ -96,16 +91,19 @@ function storedRowIn(was: string, shape: TableShape | undefined): AdminCommandLi
   }
 }
 
+/** Ends an import whose problems are all collected. */
+class RefusedFile extends Error {}
+
 /** Each row is read, then checked, then put. All rows of a file finish one step before the next step starts. */
 class Import {
   readCount = 0;
+  readonly problems = new ImportProblems();
   #checkedCount = 0;
   readonly #fileName: string;
   readonly #unchecked: SpooledRows;
   /** The checked rows that wait for no other row. */
   readonly #ready: SpooledRows;
-  /** The fields that the file has no column for. */
-  #absent: readonly string[] = [];
+  readonly #check: ImportCheck;
   readonly #orders: AdminCommands;
   readonly #options: ImportOptions;
   /**
@@ -123,8 +121,8 @@ class Import {
   constructor(
     orders: AdminCommands,
     options: ImportOptions,
-    /** `undefined` if there is no such table, which the first request will say. */
-    summary: TableSummary | undefined,
+    /** Both are `undefined` if there is no such table, which the first request will say. */
+    { summary, shape }: { readonly summary: TableSummary | undefined; readonly shape: TableShape | undefined },
     fileName: string,
     output: CommandOutput,
   ) {
@@ -137,6 +135,11 @@ class Import {
     this.#unchecked = new SpooledRows(fileName);
     this.#ready = new SpooledRows(fileName);
     this.#plan = new ImportPlan(options.table, options.onlyNew);
+    this.#check = new ImportCheck({
+      ask: (lines, absent) => this.#ask(lines, absent),
+      missing: shape && new MissingFields(shape, leader.version ?? 1),
+      report: this.problems.report,
+    });
   }
 
   /** The version that the rows count as, if neither they nor the user name one. */
@@ -150,19 +153,29 @@ class Import {
     return this.readCount === 0 ? `reading ${this.#fileName}` : `${this.readCount} read, ${this.#checkedCount} checked`;
   }
 
+  problemTexts(): readonly string[] {
+    const texts = this.problems.texts(this.#fileName);
+    const { stopLine } = this.#check;
+    if (stopLine === undefined) return texts;
+    return [...texts, `The service has refused ${REFUSALS_MAX} rows, so it has checked none from line ${stopLine} on.`];
+  }
+
   async repair(batches: AsyncIterable<RowBatch>, was: AdminCommandLine): Promise<void> {
-    for await (const batch of batches) {
+    for await (const batch of this.#readable(batches)) {
       this.#add(batch);
-      if (this.readCount > 1) break;
+      if (this.readCount > 1 || batch.isDue) break;
     }
-    if (this.readCount !== 1) throw new CommandError(`--was needs exactly one new row in ${this.#fileName}`);
-    const pair = [...this.#unchecked, was];
-    if (this.#absent.length > 0) await this.#check(pair, this.#absent);
-    await this.#orders.send(this.#path("put", this.#options.lastId), pair);
+    if (!this.problems.isEmpty) throw new RefusedFile();
+    const [row] = this.#unchecked;
+    if (row === undefined || this.readCount > 1)
+      throw new CommandError(`--was needs exactly one new row in ${this.#fileName}`);
+    const absent = this.#check.absentIn(row);
+    if (absent.length > 0) await this.#ask([row, was], absent);
+    await this.#orders.send(this.#path("put", this.#options.lastId), [row, was]);
   }
 
   async put(batches: AsyncIterable<RowBatch>): Promise<void> {
-    for await (const batch of batches) {
+    for await (const batch of this.#readable(batches)) {
       this.#add(batch);
       if (batch.isDue) await this.#checkAndPut(false);
     }
@@ -185,10 +198,19 @@ class Import {
     this.#ready.clear();
   }
 
+  /** The rows before a problem that ends the reading are still checked. */
+  async *#readable(batches: AsyncIterable<RowBatch>): AsyncGenerator<RowBatch> {
+    try {
+      yield* batches;
+    } catch (error) {
+      this.problems.caught(error);
+    }
+  }
+
   #add({ rows, absent }: RowBatch): void {
     this.#hasVersions ||= rows.some(({ text }) => saysVersion(text));
     this.#unchecked.append(rows);
-    this.#absent = absent;
+    this.#check.absentColumns = absent;
     this.readCount += rows.length;
   }
 
@@ -196,7 +218,8 @@ class Import {
     const lastId = await this.#planChecked();
     this.#unchecked.clear();
     // A row that waits for another one may be freed by a later line, so the blocked rows are sent only at the end.
-    const groups = isLast ? this.#plan.blockedGroups() : [];
+    const groups = isLast && this.#check.stopLine === undefined ? this.#plan.blockedGroups(this.problems.report) : [];
+    if (!this.problems.isEmpty) throw new RefusedFile();
     for (const group of groups) await this.#checkCycle(group);
     const path = this.#path("put", lastId);
     await inBatches(concatenated(this.#ready, groups), (batch) => this.#orders.send(path, batch));
@@ -205,7 +228,13 @@ class Import {
 
   #schedule(batch: readonly RowLine[], facts: readonly RowFacts[]): void {
     const { isInOrder } = this.#options;
-    if (!isInOrder) for (const [position, line] of batch.entries()) this.#plan.add(line, facts[position] as RowFacts);
+    for (const [position, line] of isInOrder ? [] : batch.entries()) {
+      try {
+        this.#plan.add(line, facts[position] as RowFacts);
+      } catch (error) {
+        this.problems.caught(error);
+      }
+    }
     this.#ready.append(isInOrder ? batch : this.#plan.takeFree());
     this.#checkedCount += batch.length;
   }
@@ -215,8 +244,7 @@ class Import {
     const ids: number[] = [];
     let presentId = 0;
     let steps: readonly string[] = [];
-    await inBatches<RowLine>(this.#unchecked, async (batch) => {
-      const { rows, lastId, earlierSteps } = await this.#check(batch, this.#absent);
+    await this.#check.check(this.#unchecked, (batch, { rows, lastId, earlierSteps }) => {
       presentId = lastId;
       steps = earlierSteps;
       this.#schedule(batch, rows);
@@ -233,7 +261,7 @@ class Import {
   async #checkCycle(group: readonly RowLine[]): Promise<void> {
     if (group.length < CYCLE_LINES && group.every(({ text }) => text.length < CYCLE_LINE_CHARACTERS)) return;
     try {
-      await this.#check(group, []);
+      await this.#ask(group, []);
     } catch (error) {
       if (!(error instanceof RefusedLine) || error.line !== undefined) throw error;
       const problem = `${group.length} rows exchange unique values in a cycle, which is too large for one change`;
@@ -241,10 +269,7 @@ class Import {
     }
   }
 
-  #check(
-    lines: readonly AdminCommandLine[],
-    absent: readonly string[],
-  ): Promise<CheckedRows & { readonly lastId: number }> {
+  #ask(lines: readonly AdminCommandLine[], absent: readonly string[]): Promise<CheckAnswer> {
     return this.#orders.ask(`${this.#path("check", undefined)}&absent=${absent}`, lines);
   }
 

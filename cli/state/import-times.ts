@@ -18,8 +18,8 @@ export interface TimeOptions {
 export interface TimeRules extends TimeOptions {
   /** Whether the file looks like hawser's own export, which must import whatever times it has. */
   readonly isExport: boolean;
-  /** The fields for which the file has had a number that confirms the expected unit. */
-  readonly confirmedFields?: Set<TimeAnnotation>;
+  /** The fields of a row in which the file has had a number that confirms the expected unit. */
+  readonly confirmedFields?: Set<string>;
   readonly warn: (text: string) => void;
 }
 
@@ -52,11 +52,11 @@ function dateAdvice(text: string, { dateOrder, isUtc }: TimeOptions): string {
   return `give --date-order ${orders.join(" or ")}${zone}. Or ${ISO_ADVICE}`;
 }
 
-/** The same for a number as JSON writes it. */
-export function timeOfNumber(number: string, time: TimeAnnotation, rules: TimeRules): bigint {
+/** The same for a number as JSON writes it, in this field of its row. */
+export function timeOfNumber(number: string, time: TimeAnnotation, rules: TimeRules, field: string): bigint {
   const { unit = time.unit } = rules;
-  if (rules.unit === undefined) checkPlausible(number, time, rules);
-  else if (unit === "s" && time.unit !== "s") checkSeconds(number, time, rules);
+  if (rules.unit === undefined) checkPlausible(number, time, rules, field);
+  else if (unit === "s" && time.unit !== "s") checkSeconds(number, rules, field);
   const [, whole, fraction = ""] = /^(-?\d{1,30})(?:\.(\d{1,30}))?$/.exec(number) ?? [];
   if (whole === undefined) throw new ValueError(`${shown(number)} is not a time: ${ISO_ADVICE}`);
   // Spreadsheets disagree about the days before March 1900.
@@ -73,17 +73,18 @@ export function timeOfNumber(number: string, time: TimeAnnotation, rules: TimeRu
   return inUnit(nanoseconds, time.unit, number, rules);
 }
 
-function checkPlausible(number: string, time: TimeAnnotation, { isExport, confirmedFields, warn }: TimeRules): void {
+function checkPlausible(number: string, time: TimeAnnotation, rules: TimeRules, field: string): void {
+  const { isExport, confirmedFields, warn } = rules;
   const { unit, isInferred } = time;
   const value = Number(number);
   const other = likelierMeaning(number, unit);
   if (other === undefined) {
-    if (usualUnitOf(value) === unit) confirmedFields?.add(time);
+    if (usualUnitOf(value) === unit) confirmedFields?.add(field);
     return;
   }
   // A long list of birthdays has some in the first weeks of 1970. Those are whole hours, which misplaced seconds rarely are.
   const isEarlyDate =
-    unit === "ms" && usualUnitOf(value) === "s" && value % HOUR_MS === 0 && confirmedFields?.has(time);
+    unit === "ms" && usualUnitOf(value) === "s" && value % HOUR_MS === 0 && confirmedFields?.has(field);
   const problem = `is probably ${other}, or give --time-unit ${unit} if it really counts ${UNIT_NAMES[unit]} since 1970`;
   if (!isExport && !isInferred && !isEarlyDate) throw new ValueError(`${shown(number)} ${problem}`);
   warn(`a time is imported as it is, but ${problem}`);
@@ -93,13 +94,13 @@ function checkPlausible(number: string, time: TimeAnnotation, { isExport, confir
  * As seconds, a date such as 20260131 is in August 1970, and never on a whole hour. A long list of real times may still have
  * such a number, so it is refused only until the field has had other seconds.
  */
-function checkSeconds(number: string, time: TimeAnnotation, { confirmedFields, warn }: TimeRules): void {
+function checkSeconds(number: string, { confirmedFields, warn }: TimeRules, field: string): void {
   if (!COMPACT_DATE.test(number)) {
-    if (Number(number) !== 0) confirmedFields?.add(time);
+    if (Number(number) !== 0) confirmedFields?.add(field);
     return;
   }
   const problem = `looks like a date without separators: ${ISO_ADVICE}`;
-  if (!confirmedFields?.has(time)) throw new ValueError(`${shown(number)} ${problem}`);
+  if (!confirmedFields?.has(field)) throw new ValueError(`${shown(number)} ${problem}`);
   warn(`a time is imported as seconds, but ${problem}`);
 }
 

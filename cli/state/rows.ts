@@ -2,7 +2,7 @@ import { IMPORTED_ID_MAX } from "../../runtime/protocol/shared/imported-ids.ts";
 import { type Command, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
 import { AdminCommands, RefusedLine } from "./admin-commands.ts";
-import { type CsvOptions, DIALECTS } from "./csv/dialect.ts";
+import { type CsvOptions, DELIMITERS, DIALECTS } from "./csv/dialect.ts";
 import { exportRows } from "./export-rows.ts";
 import { type ImportOptions, importRows } from "./import-rows.ts";
 import { TIME_UNITS } from "./import-times.ts";
@@ -38,7 +38,7 @@ Options:
   --was ROW           puts one row, and only if the stored one is still this JSON
   --rows-version N    the version of the service whose values the rows have, whatever their "$version" says
   --last-id ID        moves context.id above this number instead of the keys. 0 leaves it as it is
-  --encoding NAME     the encoding of a file that is neither UTF-8 nor UTF-16, such as windows-1252
+  --encoding NAME     the encoding of a file without a byte order mark, such as windows-1252. Default: UTF-8
   --time-unit UNIT    what the file's numbers for times count: s, ms, us, ns, or a spreadsheet's days in UTC
   --date-order ORDER  reads dates that are not ISO 8601: dmy for 15.02.2026, mdy for 02/15/2026, ymd for 2026/02/15
   --utc               reads dates and times without an offset as UTC
@@ -46,8 +46,9 @@ Options:
   --fill FIELD=VALUE  gives every row this value for a field that the file lacks. Give it once for each
   --delete            deletes the row with this complete key
   --csv               prints or reads CSV, with a column "$version". A FILE that ends in .csv or .tsv needs no --csv
-  --delimiter CHAR    a comma, a semicolon, | or tab. Default: a comma, or what the file uses
-  --decimal CHAR      the decimal mark: a point or a comma. Default: a point, or what the file's numbers show
+  --delimiter CHAR    a comma, a semicolon, | or tab. Default: a comma, or the one in the file's header
+  --decimal CHAR      the decimal mark: a point or a comma. An import needs it for a number such as 1,234
+                      between semicolons or tabs, and for a decimal comma between commas
   --skip-column NAME  leaves this column of a CSV file out. Give it once for each
   --raw               CSV for programs: no byte order mark, no "$version", no apostrophes against spreadsheets
   --dialect NAME      who wrote the file, or will read it: spreadsheet, raw, or postgres-text for PostgreSQL's COPY
@@ -153,7 +154,7 @@ function csvOptionsOf(values: Values, isCsv: boolean): CsvOptions | undefined {
     );
   const { decimal, raw } = values;
   const delimiter = values.delimiter === "tab" || values.delimiter === "\\t" ? "\t" : values.delimiter;
-  if (delimiter !== undefined && !/^[,;|\t]$/.test(delimiter))
+  if (delimiter !== undefined && !DELIMITERS.includes(delimiter))
     throw usageError("rows", "--delimiter must be a comma, a semicolon, | or tab");
   if (decimal !== undefined && decimal !== "." && decimal !== ",")
     throw usageError("rows", "--decimal must be a point or a comma");

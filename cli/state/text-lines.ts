@@ -1,6 +1,6 @@
-import { isUtf8 } from "node:buffer";
+import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
 
-/** A line that is not blank. Lines count from 1, including the blank ones. */
+/** Lines count from 1. */
 export interface TextLine {
   readonly number: number;
   readonly text: string;
@@ -19,111 +19,93 @@ export class LineError extends Error {
   }
 }
 
-/** Splits a file in UTF-8 or UTF-16 into lines, which end with LF, CRLF or CR. Throws `LineError`. */
-export class LineSplitter {
-  readonly #lengthMax: number;
-  readonly #isNoise: (line: string) => boolean;
-  #encoding: "utf-8" | "utf-16le" | "utf-16be" | undefined;
-  /** The first byte of the file, or half of a unit of UTF-16. */
-  #rest: Buffer = Buffer.alloc(0);
-  /** The start of the current line, with one character for each unit of the encoding. */
-  #units = "";
-  #isAfterReturn = false;
-  #number = 1;
+/** Takes a problem that refuses the file, but lets its reader go on to find the others. */
+export type Report = (problem: LineError) => void;
 
-  /** `isNoise`: whether a line that is no valid text may pass, with replacement characters. */
-  constructor(lengthMax: number, isNoise: (line: string) => boolean = () => false) {
-    this.#lengthMax = lengthMax;
-    this.#isNoise = isNoise;
-  }
-
-  /** The line that is being read. */
-  get number(): number {
-    return this.#number;
-  }
-
-  *push(chunk: Uint8Array): Generator<TextLine> {
-    const bytes = Buffer.concat([this.#rest, chunk]);
-    if (bytes.length >= 2) this.#encoding ??= encodingOf(bytes);
-    const isNarrow = this.#encoding === "utf-8";
-    const whole = bytes.subarray(0, isNarrow ? bytes.length : bytes.length & ~1);
-    this.#rest = bytes.subarray(whole.length);
-    if (whole.length === 0) return;
-    const units = (this.#encoding === "utf-16be" ? whole.swap16() : whole).toString(isNarrow ? "latin1" : "utf16le");
-    const parts = units.slice(this.#isAfterReturn && units.startsWith("\n") ? 1 : 0).split(/\r\n?|\n/);
-    this.#isAfterReturn = units.endsWith("\r");
-    for (const [position, part] of parts.entries()) {
-      if (position > 0) yield* this.#endLine();
-      this.#units += part;
-      if (this.#units.length > this.#lengthMax)
-        throw new LineError(this.#number, `the line is longer than ${this.#lengthMax} characters`);
+/**
+ * Decodes a file by its byte order mark, which stays in the text, or else as `encoding`. The first invalid bytes are reported
+ * before their piece is yielded, with U+FFFD in their place.
+ */
+export async function* decoded(
+  chunks: AsyncIterable<Uint8Array>,
+  encoding: string | undefined,
+  report: Report,
+): AsyncGenerator<string> {
+  const { start, rest } = await withStart(chunks, MARK_BYTES_MAX);
+  const first = Buffer.concat(start);
+  const name = getBOMEncoding(first) ?? encoding ?? "utf-8";
+  // A fatal decoder says neither where it has failed, nor what follows.
+  const decoder = new TextDecoder(name, { ignoreBOM: true });
+  let validator: typeof decoder | undefined = new TextDecoder(name, { fatal: true });
+  let line = 1;
+  let lastCharacter = "";
+  const decode = (bytes: Uint8Array | undefined): string => {
+    const options = { stream: bytes !== undefined };
+    const text = decoder.decode(bytes, options);
+    // A CRLF may lie across two pieces.
+    const breaksIn = (part: string) => lineBreakCount(lastCharacter + part) - lineBreakCount(lastCharacter);
+    try {
+      validator?.decode(bytes, options);
+    } catch {
+      validator = undefined;
+      const problem = `the text is not ${decoder.encoding}: ${ENCODING_ADVICE}`;
+      report(new LineError(line + breaksIn(text.slice(0, text.indexOf("\ufffd"))), problem));
     }
-  }
-
-  *end(): Generator<TextLine> {
-    if (this.#encoding === undefined) this.#units = this.#rest.toString("latin1").replace(/[\r\n]/, "");
-    else if (this.#rest.length > 0)
-      throw new LineError(this.#number, "the text is UTF-16, and ends within a character");
-    yield* this.#endLine();
-  }
-
-  *#endLine(): Generator<TextLine> {
-    const number = this.#number++;
-    const bytes = this.#encoding?.startsWith("utf-16") ? undefined : Buffer.from(this.#units, "latin1");
-    const isValid = bytes ? isUtf8(bytes) : this.#units.isWellFormed();
-    if (!isValid && !this.#isNoise(this.#units)) throw new LineError(number, NO_UNICODE);
-    // `trim` also removes byte order marks, of which joined files have several.
-    const text = (bytes?.toString() ?? this.#units).trim();
-    this.#units = "";
-    if (text !== "" && text !== END_OF_FILE) yield { number, text };
-  }
-}
-
-/** The text of a file in UTF-8 or UTF-16, with its byte order mark. Throws `LineError`. */
-export async function* decoded(chunks: AsyncIterable<Uint8Array>, lineLengthMax: number): AsyncGenerator<string> {
-  // The splitter finds invalid text, and names its line.
-  const splitter = new LineSplitter(lineLengthMax);
-  let decoder: InstanceType<typeof TextDecoder> | undefined;
-  let bytes = Buffer.alloc(0);
-  for await (const chunk of chunks) {
-    for (const _ of splitter.push(chunk));
-    bytes = Buffer.concat([bytes, chunk]);
-    if (decoder === undefined && bytes.length < 2) continue;
-    decoder ??= new TextDecoder(encodingOf(bytes), { ignoreBOM: true });
-    yield decoder.decode(bytes, { stream: true });
-    bytes = Buffer.alloc(0);
-  }
-  for (const _ of splitter.end());
-  yield bytes.toString();
-}
-
-/** Converts a file from an encoding that `TextDecoder` knows to UTF-8. Throws `LineError`. */
-export async function* inUtf8(chunks: AsyncIterable<Uint8Array>, encoding: string): AsyncGenerator<Uint8Array> {
-  const decoder = new TextDecoder(encoding, { ignoreBOM: true });
-  const splitter = new LineSplitter(Number.POSITIVE_INFINITY);
-  const checked = (text: string) => {
-    const [valid = "", invalid] = text.split("\ufffd", 2);
-    const bytes = Buffer.from(valid);
-    for (const _ of splitter.push(bytes));
-    if (invalid !== undefined) throw new LineError(splitter.number, `the text is not ${decoder.encoding}`);
-    return bytes;
+    line += breaksIn(text);
+    lastCharacter = text.at(-1) ?? lastCharacter;
+    return text;
   };
-  // Without `stream`, some releases of Node read windows-1252 as ISO 8859-1, which has no euro sign.
-  for await (const chunk of chunks) yield checked(decoder.decode(chunk, { stream: true }));
-  yield checked(decoder.decode());
+  yield decode(first);
+  for await (const chunk of rest) yield decode(chunk);
+  yield decode(undefined);
 }
 
 /**
- * JSON and the names of columns begin with a character of ASCII, so a zero byte reveals UTF-16 without a byte order
- * mark.
+ * Yields the lines that each piece completes with LF, CRLF or CR. Throws `LineError`. Node's `readline` has no limit, and also
+ * ends a line at U+2028, which JSON allows in a string.
  */
-function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
-  if ((first === 0xff && second === 0xfe) || second === 0) return "utf-16le";
-  return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
+export async function* linesOf(
+  pieces: AsyncIterable<string>,
+  lengthMax: number,
+  firstNumber = 1,
+): AsyncGenerator<readonly TextLine[]> {
+  let number = firstNumber;
+  let unfinished = "";
+  let isAfterReturn = false;
+  for await (const piece of pieces) {
+    if (piece === "") continue;
+    const texts = piece.slice(isAfterReturn && piece.startsWith("\n") ? 1 : 0).split(LINE_BREAK);
+    isAfterReturn = piece.endsWith("\r");
+    texts[0] = unfinished + texts[0];
+    const tooLong = texts.findIndex(({ length }) => length > lengthMax);
+    if (tooLong >= 0) throw new LineError(number + tooLong, `the line is longer than ${lengthMax} characters`);
+    unfinished = texts.pop() ?? "";
+    yield texts.map((text) => ({ number: number++, text }));
+  }
+  if (unfinished !== "") yield [{ number, text: unfinished }];
 }
 
-/** `copy` on Windows appends this character. */
-const END_OF_FILE = "\x1a";
+export function lineBreakCount(text: string): number {
+  return text.match(LINE_BREAK)?.length ?? 0;
+}
 
-const NO_UNICODE =
-  "the text is neither UTF-8 nor UTF-16: save the file as UTF-8, or name its encoding, such as --encoding windows-1252";
+/** Reads the first pieces of a stream, until they have this length or it ends. */
+export async function withStart<Piece extends string | Uint8Array>(
+  pieces: AsyncIterable<Piece>,
+  lengthMin: number,
+): Promise<{ readonly start: readonly Piece[]; readonly rest: AsyncIterable<Piece> }> {
+  const iterator = pieces[Symbol.asyncIterator]();
+  const start: Piece[] = [];
+  let length = 0;
+  while (length < lengthMin) {
+    const next = await iterator.next();
+    if (next.done) break;
+    start.push(next.value);
+    length += next.value.length;
+  }
+  return { start, rest: { [Symbol.asyncIterator]: () => iterator } };
+}
+
+export const LINE_BREAK: RegExp = /\r\n?|\n/g;
+const MARK_BYTES_MAX = 3;
+const ENCODING_ADVICE = "save the file as UTF-8, or name its encoding, such as --encoding windows-1252";

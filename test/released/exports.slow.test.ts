@@ -1,10 +1,18 @@
-/** What a release has exported from its own store imports today, once the options say how to read values that look foreign. */
+/** What a release has exported from its own store imports today. Only ambiguous values in a file without a mark need an option. */
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { service } from "hawser/service";
 import { expect, test } from "vitest";
 import { buildService } from "../support/build-service.ts";
-import { describeWithReleasedSources, release020, release030, runReleased } from "../support/released-code.ts";
+import {
+  describeWithReleasedSources,
+  type Release,
+  release020,
+  release030,
+  release040,
+  release050,
+  runReleased,
+} from "../support/released-code.ts";
 import { serveThings } from "../support/served-things.ts";
 
 const long = `protocol: things
@@ -68,17 +76,51 @@ const shortCase = {
   exports: ["", ...RAW, "--csv --raw --with-version", "--csv"],
 };
 const oneColumn = { name: "one column", schema: short("name: string"), rows: things.map(({ name }) => ({ name })) };
-const releases = [
+const LOCAL = ["--csv --decimal ,", "--csv --delimiter ; --decimal ,", "--csv --delimiter tab"];
+const usualCase = {
+  name: "usual values",
+  schema: short("name: string, kg: number, at: time, note: string?"),
+  rows: [
+    { name: 'Öse; 5", "klein"', kg: 1.234, at: 1769851800000, note: "a\nb" },
+    { name: "Übrige", kg: 4.5, at: 0 },
+  ],
+  exports: ["", "--with-version", "--csv", ...LOCAL, ...RAW],
+  isAmbiguous: false,
+};
+const protectedCase = {
+  ...usualCase,
+  name: "texts that a spreadsheet would change",
+  rows: ["'007", "007", "=1", "\\N"]
+    .map((name) => ({ name, kg: 0.1 + 0.2, at: 46023, note: "" }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1)),
+  exports: ["--with-version", "--csv", ...LOCAL],
+};
+interface Case {
+  readonly name: string;
+  readonly schema: string;
+  readonly rows: readonly object[];
+  readonly exports: readonly string[];
+  readonly isAmbiguous?: boolean;
+}
+const releases: readonly { readonly release: Release; readonly cases: readonly Case[] }[] = [
   { release: release020, cases: [{ ...longCase, exports: [""] }] },
   {
     release: release030,
-    cases: [{ ...longCase, exports: ["", ...RAW, "--csv"] }, shortCase, { ...shortCase, ...oneColumn, exports: RAW }],
+    cases: [
+      { ...longCase, exports: ["", ...RAW, "--csv"] },
+      shortCase,
+      { ...shortCase, ...oneColumn, exports: RAW },
+      usualCase,
+      protectedCase,
+    ],
   },
+  { release: release040, cases: [usualCase, protectedCase] },
+  { release: release050, cases: [usualCase, protectedCase] },
 ];
 
 for (const { release, cases } of releases)
   describeWithReleasedSources(release, `the exports of ${release.name}`, (sources) => {
-    test.each(cases)("of $name import without a change", async ({ schema, rows, exports }) => {
+    test.each(cases)("of $name import without a change", async ({ schema, rows, exports, isAmbiguous = true }) => {
       const folder = mkdtempSync(join(sources(), "things-"));
       const at = (name: string) => join(folder, name);
       const oldHawser = (...args: string[]) => runReleased(sources(), "cli/main.ts", ...args);
@@ -89,12 +131,14 @@ for (const { release, cases } of releases)
       for (const options of exports) {
         const args = options.split(" ").filter(Boolean);
         const file = oldHawser("rows", at("data"), "things", ...args);
-        const format = args.slice(0, 1);
+        const format = args.filter((arg) => arg === "--csv");
         const { put, stored } = await serveToday(schema);
         // Only the CSV for spreadsheets is marked as an export. Any program could have written the others.
-        const isMarked = options === "--csv";
-        if (!isMarked) expect(await put(file, ...format), options).toMatchObject({ exitCode: 1 });
-        const stated = isMarked ? [] : ["--time-unit", "ms", ...(args.includes("--raw") ? ["--dialect", "raw"] : [])];
+        const needsOptions = isAmbiguous && options !== "--csv";
+        if (needsOptions) expect(await put(file, ...format), options).toMatchObject({ exitCode: 1 });
+        const stated = needsOptions
+          ? ["--time-unit", "ms", ...(args.includes("--raw") ? ["--dialect", "raw"] : [])]
+          : [];
         expect(await put(file, ...format, ...stated), `${options}\n${file}`).toMatchObject({ exitCode: 0 });
         expect(await stored()).toEqual(rows);
       }

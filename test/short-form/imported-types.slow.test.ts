@@ -26,9 +26,9 @@ describe.each(FORMS)("in the %s form", (form) => {
   test.each(Object.entries(typeCases))("%s is read in each spelling", async (name, { value, cells, json = [] }) => {
     const { put, stored } = await start(form);
     const lines = [value, ...json].map((given, id) => JSON.stringify({ id, [name]: given }));
-    const records = cells.map((cell, at) => `${100 + at},"${cell.replaceAll('"', '""')}"`);
+    const records = cells.map((cell, at) => `${100 + at};"${cell.replaceAll('"', '""')}"`);
     expect(await put(lines.join("\n"))).toMatchObject(DONE);
-    expect(await put(`\ufeffid,${name}\n${records.join("\n")}`, "--csv")).toMatchObject(DONE);
+    expect(await put(`id;${name}\n${records.join("\n")}`, "--dialect", "spreadsheet")).toMatchObject(DONE);
     expect((await stored()).map((row) => row[name])).toEqual([...lines, ...records].map(() => value));
   });
 
@@ -171,7 +171,7 @@ test("a release changes neither what a blank cell means, nor which files can be 
     .release();
   expect(project.read("schema.history.yaml")).not.toContain("presentation");
 
-  const { put, stored, url, server } = await deploy();
+  const { put, rows, stored, url, server } = await deploy();
   const unchanged = { stdout: "1 row read, 0 changed\n" };
   expect(await put(csv, "--csv")).toMatchObject(unchanged);
   expect(await put(json)).toMatchObject(unchanged);
@@ -180,9 +180,97 @@ test("a release changes neither what a blank cell means, nor which files can be 
   expect(await put(`id,at,name,prio\n1,${ISO},a,9`, "--csv")).toMatchObject(DONE);
   expect(await put(`id,at,name,prio\n1,${ISO},a,`, "--csv")).toMatchObject(refused("(prio): the cell is empty"));
   expect(await put('{"id":1,"at":0,"name":"a","prio":null}')).toMatchObject(refused("prio: is null"));
-  expect(await put("id,other", "--csv")).toMatchObject(refused("which are at, id, name, prio."));
+  expect(await put("id,other", "--csv")).toMatchObject(refused("which are at, id, name, prio\n"));
+  const without = (id: number) => `{"id":${id},"at":${MS},"name":"a"}\n`;
+  expect(await put(without(2) + without(1))).toMatchObject(
+    refused("line 2: the row [ 1 ] of things would lose its prio"),
+  );
+  expect(await put(without(1), "--was", (await rows()).stdout)).toMatchObject(refused("would lose its prio"));
   expect(await stored()).toEqual([{ id: 1, at: MS, name: "a", prio: 9 }]);
-  expect((await put(`{"id":1,"at":${MS},"name":"a"}`)).stderr).toContain("a row without prio gets its fallback");
+  expect(await put(`${without(2)}{"id":1,"at":${MS},"name":"a","prio":8}`)).toMatchObject(DONE);
+  expect(await put(without(2))).toMatchObject(unchanged);
+  expect((await stored()).map(({ prio }) => prio)).toEqual([8, 3]);
+});
+
+test("a record that lacks a field does not replace a stored value with the fallback", async () => {
+  const project = await Project.released(`service: things
+types:
+  Address: { fields: { city: string } }
+tables:
+  things: { fields: { id: id, address: Address } }
+commands:
+  Run: {}
+`);
+  await project.edit("city: string", "city: string, zip: { type: int, fallback: 0 }").release();
+  const { put, stored } = await serveThings((await project.build()).service(handlers));
+  const row = { id: 1, address: { city: "a", zip: 7 } };
+  expect(await put(JSON.stringify(row))).toMatchObject(DONE);
+  expect(await put('{"id":1,"address":{"city":"a"}}')).toMatchObject(refused("lacks address.zip"));
+  expect(await put('id,address\n1,"{""city"":""a""}"', "--csv")).toMatchObject(refused("lacks address.zip"));
+  expect(await stored()).toEqual([row]);
+});
+
+test("one run lists each kind of problem of a spreadsheet, and its cures import the file", async () => {
+  const { definition } = await buildService<Untyped>(`service: things
+tables:
+  things:
+    fields: { id: id, name: { type: string, characters: ..8 }, kg: number, price: number, at: time }
+    indexes: { byName: { unique: [name] } }
+commands:
+  Run: {}
+`);
+  const { put, rows, stored, folder } = await serveThings(service(definition, handlers));
+  const putLines = async (lines: readonly string[], ...args: string[]) => {
+    await writeFile(join(folder, "parts.csv"), Buffer.from(lines.join("\r\n"), "latin1"));
+    return rows("--put", join(folder, "parts.csv"), ...args);
+  };
+  await put(`{"id":9,"name":"taken","kg":1,"price":1,"at":${MS}}`);
+  const sheet = [
+    "Teile, Stand Januar;;;;;",
+    ";;;;;",
+    "ID;Name;kg;Price;At;Lager",
+    "1;Öse;1.250;4,5;31.01.2026 09:30;a",
+    "2;Mutter;2.500;3;31.01.2026 09:30;b",
+  ];
+  const mistakes = [
+    `3;Niete;1;3,50 \x80;${ISO};`,
+    `4;Unterlegscheibe;1;1;${ISO};`,
+    `5;Stift;1;1;${ISO};`,
+    `5;Bolzen;1;1;${ISO};`,
+    `6;taken;1;1;${ISO};`,
+    `7;Sicherungsring;1;1;${ISO};`,
+    "Summe;;;12;;",
+  ];
+  const { exitCode, stderr } = await putLines([...sheet, ...mistakes]);
+  expect(exitCode).toBe(1);
+  expect(stderr.split("\n").filter((line) => line.includes("parts.csv, "))).toEqual(
+    [
+      /line 3, column 6: "Lager" .*--skip-column/,
+      /line 4: .*--encoding windows-1252/,
+      /line 4, column 3 \(kg\): .*--decimal , \(also in line 5\)/,
+      /line 4, column 5 \(at\): .*--date-order dmy, and --utc/,
+      /line 6, column 4 \(price\): .*without a unit or a currency/,
+      /line 7: .*at most 8 characters.*also in line 11/,
+      /line 9: line 8 has the key/,
+      /line 10: .*the stored row \[9\]/,
+      /line 12, column 1 \(id\): .*remove the row if it is a total/,
+      /line 12, column 3 \(kg\): the cell is empty/,
+      /line 12, column 5 \(at\): the cell is empty/,
+    ].map((pattern) => expect.stringMatching(pattern)),
+  );
+  expect(await stored()).toHaveLength(1);
+  const cures = "--skip-column Lager --encoding windows-1252 --decimal , --date-order dmy --utc".split(" ");
+  expect(await putLines(sheet, ...cures)).toMatchObject(DONE);
+  expect((await stored()).slice(0, 2)).toEqual([
+    { id: 1, name: "Öse", kg: 1250, price: 4.5, at: MS },
+    { id: 2, name: "Mutter", kg: 2500, price: 3, at: MS },
+  ]);
+});
+
+test("the check says where it has given up on a file with very many refused rows", async () => {
+  const { put } = await start("short");
+  const { stderr } = await put(Array.from({ length: 1200 }, (_, id) => `{"id":${id},"flag":7}`).join("\n"));
+  expect(stderr).toMatch(/line 1: .*also in lines 2, 3, 4, 5, 6 and 994 more\)\n.*none from line 1001 on\.\nNo row is/);
 });
 
 test.skipIf(findPostgres() === undefined && process.env["CI"] === undefined)(

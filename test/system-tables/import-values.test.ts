@@ -1,3 +1,4 @@
+import { Readable } from "node:stream";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { columnsOf } from "../../cli/state/csv/columns.ts";
@@ -102,13 +103,17 @@ test("a blank cell gets no default in a version that has its field", async () =>
     .replace("id: Id", `kind: State, ${added}`)
     .replace("doc: A. } }", "doc: A. }, 2: { status: draft, packing: byte, doc: A. } }");
   const shape = await tableShapeOf(reported(text), "things");
-  const read = (version: number, cells: string) => () => [
-    ...readCsv([`id,kind,prio,more\n1,${cells}`], columnsOf(shape, version), { warn() {} }),
-  ];
-  expect(read(2, "Open,,1")).toThrow("the cell is empty");
-  expect(read(2, "Open,1,")).toThrow("the cell is empty");
-  expect(read(2, "InProgress,1,")).not.toThrow();
-  expect(read(1, "Open,,")).not.toThrow();
+  const problemsOf = async (version: number, cells: string) => {
+    const problems: string[] = [];
+    const report = ({ message }: Error) => problems.push(message);
+    const pieces = Readable.from(`id,kind,prio,more\n1,${cells}`);
+    await Array.fromAsync(readCsv(pieces, columnsOf(shape, version), { warn() {}, note() {}, report }));
+    return problems.join();
+  };
+  expect(await problemsOf(2, "Open,,1")).toContain("the cell is empty");
+  expect(await problemsOf(2, "Open,1,")).toContain("the cell is empty");
+  expect(await problemsOf(2, "InProgress,1,")).toBe("");
+  expect(await problemsOf(1, "Open,,")).toBe("");
 });
 
 test("a time in any unit is read back from its text", async () => {

@@ -185,7 +185,10 @@ describe("unique values", () => {
         );
         plan.add({ number: id, name: "", text: `${id}` }, { key: `${id}`, isStored: true, uniques });
       }
-      const groups = [...plan.takeFree().map((line) => [line]), ...plan.blockedGroups()];
+      const groups = [
+        ...plan.takeFree().map((line) => [line]),
+        ...plan.blockedGroups(({ message }) => expect.fail(message)),
+      ];
       const placeOf = (id: number) => groups.findIndex((group) => group.some(({ number }) => number === id));
       const reaches = (from: number, to: number) => {
         const reached = new Set([from]);

@@ -46,7 +46,7 @@ test("a file past the limit is refused before it is read, and a pipe when it get
     const shape = { row: { kind: "record", fields: [] }, shapes: {}, isShortForm: false } as const;
     const file = { name: "the file", chunks: endless(), close() {} };
     const options = { table: "users", path, encoding: undefined, csv: {}, times: {} };
-    for await (const _ of batchesOf(file, options, { shape, version: 1, warn() {} }));
+    for await (const _ of batchesOf(file, options, { shape, version: 1, warn() {}, note() {}, report() {} }));
   };
   await expect(read(path)).rejects.toThrow("the file has 540000000 bytes, the limit for CSV is 524288000");
   expect(chunkCount).toBe(0);

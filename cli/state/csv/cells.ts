@@ -9,16 +9,16 @@ import { type DecimalMark, type Reading, readingsOf } from "./numbers.ts";
 import { type PostgresArray, parsePostgresArray } from "./postgres.ts";
 import { booleanOf, ESCAPED_COLUMN, unprotect } from "./spreadsheet-text.ts";
 
-/** What the whole file says about its cells. */
+/** What the options and the header say about the cells of a file. */
 export interface CellRules {
   /** No spreadsheet has edited the file, so apostrophes are data, and no number was rounded. */
   readonly isRaw: boolean;
-  /** The decimal mark, and the evidence for it; `undefined` if there is no evidence. */
+  /** The decimal mark, and what has stated it. */
   readonly decimal: { readonly mark: DecimalMark; readonly source: string } | undefined;
   /** Whether commas separate the cells, which they do where the decimal mark is a point. */
   readonly hasCommas: boolean;
-  /** The columns with a number that is longer than a spreadsheet would have left it. */
-  readonly exactColumns: ReadonlySet<Column>;
+  /** Whether the file is hawser's export for spreadsheets, which `--decimal` can give a comma even between commas. */
+  readonly isExport: boolean;
   readonly times: TimeRules;
 }
 
@@ -51,7 +51,8 @@ export function jsonOfCell(column: Column, given: string | undefined, rules: Cel
     return JSON.stringify(name);
   }
   const value = booleanOf(text);
-  if (value === undefined) throw new ValueError(`${shown(cell)} is neither true nor false`);
+  if (value === undefined)
+    throw new ValueError(`${shown(cell)} is neither true nor false: write one of them, or 1 or 0`);
   return String(value);
 }
 
@@ -62,11 +63,6 @@ export function jsonOfEscaped(cell: string): string {
 
 export function isNumeric({ kind }: Column): boolean {
   return kind === "integer" || kind === "bigint" || kind === "float";
-}
-
-/** Whether a number is too precise for spreadsheets, which keep 15 digits of a number, and write zeros for the others. */
-export function isBeyondSpreadsheets(number: string): boolean {
-  return /^-?\d{15}0*[1-9]\d*$/.test(number);
 }
 
 /**
@@ -91,18 +87,22 @@ function numberJson(column: Column, cell: string, rules: CellRules): string {
   const { time } = column.shape;
   if (time !== undefined && readings.length === 0) return quoted(timeOfText(text, time, rules.times));
   const { number } = (isProtected ? readings[0] : chosen(readings, column, cell, rules)) ?? {};
-  if (number === undefined) throw new ValueError(`${shown(cell)} is not a number`);
+  if (number === undefined) throw new ValueError(`${shown(cell)} is not a number: ${NUMBER_ADVICE}`);
   if (column.scaling !== undefined && isBetweenSteps(Number(number), column.scaling))
-    throw new ValueError(`${shown(cell)} would be rounded, because the field has steps of ${column.scaling.scale}`);
+    throw new ValueError(
+      `${shown(cell)} would be rounded, because the field has steps of ${column.scaling.scale}: round it yourself`,
+    );
   if (column.kind === "float") return number;
   if (/e/i.test(number)) throw roundedError(cell);
   const [, digits] = /^(-?\d+)(?:\.0+)?$/.exec(number) ?? [];
   // A round number, such as 10^18, is more likely intended than rounded.
-  const looksRounded = /^-?\d{12}(?!000)\d{3}0+$/.test(digits ?? "") && !rules.exactColumns.has(column);
+  const looksRounded = /^-?\d{12}(?!000)\d{3}0+$/.test(digits ?? "");
   if (looksRounded && !isUntouched) throw roundedError(cell);
   if (time !== undefined)
-    return quoted(timeOfNumber(number, time, isProtected ? { ...rules.times, isExport: true } : rules.times));
-  if (digits === undefined) throw new ValueError(`${shown(cell)} is not a whole number`);
+    return quoted(
+      timeOfNumber(number, time, isProtected ? { ...rules.times, isExport: true } : rules.times, column.name),
+    );
+  if (digits === undefined) throw new ValueError(`${shown(cell)} is not a whole number: round it`);
   return quoted(digits === "-0" ? "0" : digits);
 }
 
@@ -115,7 +115,14 @@ function chosen(readings: readonly Reading[], column: Column, cell: string, rule
     if (reading !== undefined) return reading;
     throw new ValueError(`${shown(cell)} does not fit the decimal mark "${decimal.mark}" of ${decimal.source}`);
   }
-  if (second === undefined || (rules.hasCommas && column.kind === "float" && cell.includes("."))) return first;
+  const hasPoint = rules.hasCommas && !rules.isExport;
+  if (second === undefined) {
+    if (!hasPoint || first.mark === ".") return first;
+    const problem = "does not fit the decimal point of a file with commas between its cells";
+    throw new ValueError(`${shown(cell)} ${problem}: give --decimal , if all its numbers have a decimal comma`);
+  }
+  // An integer is hardly ever written with three decimals, so 1.000 stays in doubt there.
+  if (cell.includes(".") ? rules.hasCommas && column.kind === "float" : hasPoint) return first;
   throw new ValueError(`${shown(cell)} can be ${first.number} or ${second.number}: give --decimal . or --decimal ,`);
 }
 
@@ -129,9 +136,9 @@ function itemJson(column: Column, item: PostgresArray[number], rules: CellRules)
   return `[${item.map((value) => itemJson(inner, value, rules))}]`;
 }
 
-function nestedJson({ shape, table }: Column, text: string, { times }: CellRules): string {
+function nestedJson({ name, shape, table }: Column, text: string, { times }: CellRules): string {
   const json = parsed(text, /^\(|"=>|\]=\{/.test(text) ? ". In PostgreSQL, select the column with to_json" : "");
-  return importedJson(json, shape, table, times) ?? text.trim().replace(/[\r\n]/g, " ");
+  return importedJson(json, shape, table, times, name) ?? text.trim().replace(/[\r\n]/g, " ");
 }
 
 function parsed(text: string, advice: string): unknown {
@@ -143,11 +150,14 @@ function parsed(text: string, advice: string): unknown {
 }
 
 function roundedError(cell: string): ValueError {
-  const cure = "write all its digits, and an apostrophe before them";
+  const cure =
+    "write all its digits, and an apostrophe before them, or give --raw if no spreadsheet has saved the file";
   return new ValueError(`${shown(cell)} looks like a number that a spreadsheet has rounded: ${cure}`);
 }
 
-export const EMPTY_CELL = "the cell is empty, and the field needs a value";
+export const EMPTY_CELL =
+  "the cell is empty, and the field needs a value: fill it in, or remove the row if it is a total or a note";
+const NUMBER_ADVICE = "write it without a unit or a currency, or remove the row if it is a total or a note";
 const FLOAT_WORDS: ReadonlyMap<string, string> = new Map([
   ["nan", "NaN"],
   ["infinity", "Infinity"],

@@ -1,4 +1,3 @@
-import { LineError } from "../text-lines.ts";
 import type { DecimalMark } from "./numbers.ts";
 
 /**
@@ -28,43 +27,9 @@ export interface Layout {
   readonly dialect: Dialect;
   readonly delimiter: string;
   readonly nullText?: string | undefined;
-  /** The length of what comes before the records: a byte order mark, and a line such as `sep=;`. */
-  readonly preambleLength: number;
   /** Whether a space follows each delimiter. */
   readonly isPadded: boolean;
-  readonly hasCarriageReturns: boolean;
 }
 
-/** Reads the start of a file. Throws `LineError`. */
-export function layoutOf(pieces: Iterable<string>, options: CsvOptions): Layout {
-  let start = "";
-  for (const piece of pieces) {
-    start += piece;
-    if (start.length > START_LENGTH) break;
-  }
-  const [preamble = "", declared] = /^\ufeff?(?:"?sep=([^"\r\n])"?\1*(?=[\r\n]))?/i.exec(start) ?? [];
-  const [, firstLine = "", lineEnd] = /(\S[^\r\n]*)([\r\n])?/.exec(start.slice(preamble.length)) ?? [];
-  const { dialect = options.isRaw ? "raw" : "spreadsheet" } = options;
-  // The names of fields have none of these characters.
-  const found = (/[,;|]/.exec(firstLine) ?? /\t/.exec(firstLine))?.[0];
-  const delimiter = options.delimiter ?? declared ?? found ?? (dialect === "postgres-text" ? "\t" : ",");
-  // CSV would pass for the text format, with its quotes as data and its backslashes as escapes.
-  if (dialect === "postgres-text" && options.delimiter === undefined && /[,;]/.test(delimiter))
-    throw new LineError(
-      1,
-      `the file has no tabs: give ${NULL_OPTION} if it is CSV, or else --delimiter '${delimiter}'`,
-    );
-  const laterNames = firstLine.split(delimiter).slice(1);
-  const isPadded = laterNames.length > 0 && laterNames.every((name) => name.startsWith(" "));
-  return {
-    dialect,
-    delimiter,
-    nullText: options.nullText,
-    preambleLength: preamble.length,
-    isPadded,
-    hasCarriageReturns: lineEnd === "\r",
-  };
-}
-
+export const DELIMITERS: readonly string[] = [",", ";", "\t", "|"];
 export const NULL_OPTION = "--null '\\N'";
-const START_LENGTH = 64 * 1024;

@@ -1,6 +1,6 @@
 import { VERSION_PROPERTY } from "../../../runtime/protocol/replicated/system-port.ts";
 import { folded, named } from "../import-json.ts";
-import { LineError } from "../text-lines.ts";
+import { LineError, type Report } from "../text-lines.ts";
 import { shown } from "../value-error.ts";
 import type { Column } from "./columns.ts";
 import type { CsvRecord } from "./records.ts";
@@ -9,34 +9,41 @@ import { ESCAPED_COLUMN } from "./spreadsheet-text.ts";
 /** What a position of a file holds. */
 export type Place = Column | typeof VERSION_PROPERTY | typeof ESCAPED_COLUMN | "skipped" | "unnamed";
 
-/** Reads the first record of a file. Throws `LineError`. */
+export interface HeaderOptions {
+  readonly skipped: readonly string[];
+  /** The fields of `--fill`. */
+  readonly filled: readonly string[];
+  readonly report: Report;
+}
+
+/** A column with a problem is reported, and then counts as skipped. */
 export function placesOf(
   { line, cells }: CsvRecord,
   columns: readonly Column[],
-  skipped: readonly string[],
-  filled: readonly string[],
+  { skipped, filled, report }: HeaderOptions,
 ): readonly Place[] {
   const known: readonly Place[] = [...columns, VERSION_PROPERTY, ESCAPED_COLUMN];
   const names = cells.map((cell) => cell?.trim() ?? "");
-  const places: Place[] = [];
-  for (const [at, name] of names.entries()) {
+  const unknown = whyUnknown(names, columns);
+  const positions = new Map<Place, number>();
+  const placeOf = (name: string, at: number): Place => {
+    if (skipped.map(folded).includes(folded(name))) return "skipped";
+    if (name === "") return "unnamed";
+    const refuse = (problem: string): Place => {
+      report(new LineError(line, `${shown(name)} ${problem}`, String(at + 1)));
+      return "skipped";
+    };
     const [place, other] = named(name, known, namesOf);
-    const refusal = (problem: string) => new LineError(line, `${shown(name)} ${problem}`, String(at + 1));
-    if (skipped.map(folded).includes(folded(name))) places.push("skipped");
-    else if (name === "") places.push("unnamed");
-    else if (place === undefined) throw refusal(whyUnknown(names, columns));
-    else if (other !== undefined)
-      throw refusal(`can be ${namesOf(place)[0]} or ${namesOf(other)[0]}: write it as the schema does`);
-    else if (places.includes(place)) throw refusal(`repeats column ${places.indexOf(place) + 1}`);
-    else if (typeof place !== "string" && filled.includes(place.name))
-      throw refusal("is in the file, and --fill is only for a missing column. --skip-column leaves it out");
-    else places.push(place);
-  }
-  const missing = columns
-    .filter((column) => !column.mayBeLeftOut && !places.includes(column) && !filled.includes(column.name))
-    .map(({ name }) => name);
-  if (missing.length > 0)
-    throw new LineError(line, `no column is named ${missing.join(" or ")}. ${fillAdvice(missing)}`);
+    if (place === undefined) return refuse(unknown);
+    if (other !== undefined)
+      return refuse(`can be ${namesOf(place)[0]} or ${namesOf(other)[0]}: write it as the schema does`);
+    if (positions.has(place)) return refuse(`repeats column ${positions.get(place)}: remove one of them`);
+    if (typeof place !== "string" && filled.includes(place.name))
+      return refuse("is in the file, and --fill is only for a missing column. --skip-column leaves it out");
+    positions.set(place, at + 1);
+    return place;
+  };
+  const places = names.map(placeOf);
   // Spreadsheets add empty columns at the end, and a row need not have cells for those.
   return places.slice(0, places.findLastIndex((place) => place !== "unnamed") + 1);
 }
@@ -49,11 +56,12 @@ export function namesOf(place: Place): readonly string[] {
   return typeof place === "string" ? [place] : [place.name, ...place.formerNames];
 }
 
+export function currentNames(columns: readonly Column[]): string {
+  return columns.flatMap(({ name, isRemoved }) => (isRemoved ? [] : name)).join(", ");
+}
+
 function whyUnknown(names: readonly string[], columns: readonly Column[]): string {
-  const current = columns.filter(({ isRemoved }) => !isRemoved).map(({ name }) => name);
-  const problem = `is not a field. The first line must name the columns, which are ${current.join(", ")}`;
-  if (!names.some((name) => named(name, columns, namesOf).length > 0))
-    return `${problem}. Remove any title above them; PostgreSQL's COPY writes them with the option HEADER`;
-  const older = `. If ${VERSION_PROPERTY} is an older version, the field may have another name now`;
-  return `${problem}. --skip-column leaves out another${names.includes(VERSION_PROPERTY) ? older : ""}`;
+  const problem = `is not a field: give --skip-column with this name, or rename it to one of the fields, which are ${currentNames(columns)}`;
+  if (!names.includes(VERSION_PROPERTY)) return problem;
+  return `${problem}. If ${VERSION_PROPERTY} is an older version, the field may have another name now`;
 }

@@ -26,7 +26,7 @@ export function copyLineOf(cells: readonly (string | undefined)[]): string {
 
 /** Whether `COPY TO` can have written all backslashes of this cell in its text format. */
 export function hasOnlyCopyEscapes(cell: string): boolean {
-  return cell === "\\N" || !cell.replace(/\\[\\bfnrtv]/g, "").includes("\\");
+  return !cell.includes("\\") || cell === "\\N" || !cell.replace(/\\[\\bfnrtv]/g, "").includes("\\");
 }
 
 /** An item is `undefined` if it is NULL. */

@@ -1,29 +1,13 @@
 import assert from "node:assert/strict";
 import { columnsOf } from "../../../cli/state/csv/columns.ts";
 import { DIALECTS } from "../../../cli/state/csv/dialect.ts";
-import type * as csv from "../../../cli/state/csv/read-csv.ts";
+import * as headers from "../../../cli/state/csv/find-header.ts";
+import { recordsIn } from "../../../cli/state/csv/records.ts";
+import type * as rows from "../../../cli/state/csv/row-reader.ts";
 import type * as json from "../../../cli/state/import-json.ts";
 import type { TableShape } from "../../../cli/state/table-shape.ts";
-import type * as lines from "../../../cli/state/text-lines.ts";
 import type { AnnotatedShape } from "../../../runtime/service/inspection/row-shapes.ts";
 import type { Parser } from "../parser-targets.ts";
-
-const textLines: Parser<typeof lines> = {
-  name: "text.lines",
-  module: "cli/state/text-lines.ts",
-  seeds: ['\uFEFF{"a":"é"}\r\n\r\n{}\r{}\n', Buffer.from('\uFEFF{"a":"😀"}\r\n{}', "utf16le")],
-  dictionary: ["\r", "\n", "\uFEFF", "\x1a", Uint8Array.of(0xfe, 0xff)],
-  run({ LineSplitter }, input) {
-    const split = (chunks: readonly Uint8Array[]) => {
-      const splitter = new LineSplitter(1_000);
-      return [...chunks.flatMap((chunk) => [...splitter.push(chunk)]), ...splitter.end()];
-    };
-    const whole = split([input]);
-    assert.deepEqual(split(Array.from(input, (byte) => Uint8Array.of(byte))), whole);
-    for (const { text } of whole) assert.match(text, /^[^\r\n]+$/);
-  },
-  isRefusal: ({ name }) => name === "LineError",
-};
 
 const instant: AnnotatedShape = { kind: "integer", min: 0, max: 2 ** 52, time: { unit: "ms" } };
 const FIELDS: Readonly<Record<string, AnnotatedShape>> = {
@@ -42,23 +26,42 @@ const fields = Object.entries(FIELDS).map(([name, shape]) => ({ name, shape, isO
 const table: TableShape = { row: { kind: "record", fields }, shapes: {}, isShortForm: true };
 const columns = columnsOf(table, 1);
 
-const csvRows: Parser<typeof csv> = {
+const dialectOf = (input: Uint8Array) => DIALECTS[input.length % (DIALECTS.length + 1)];
+
+const csvHeader: Parser<typeof headers> = {
+  name: "csv.header",
+  module: "cli/state/csv/find-header.ts",
+  seeds: ['"A ""title""\r\nof two lines";;\r\n\r\nText;Float;\r\na;1,5;\r\n', 'list\nsep=|\n"text", "enum"\na\\\tb'],
+  dictionary: ['"', ",", ";", "\t", "|", "\r\n", "text", "float", "\\"],
+  run({ findHeader }, input) {
+    const { line, above } = findHeader(Buffer.from(input).toString(), columns, { dialect: dialectOf(input) });
+    for (const record of above) assert.ok(record.line < line);
+  },
+  isRefusal: ({ name }) => name === "LineError",
+};
+
+const csvRows: Parser<typeof rows> = {
   name: "csv.rows",
-  module: "cli/state/csv/read-csv.ts",
+  module: "cli/state/csv/row-reader.ts",
   seeds: [
     'text,token,boolean,enum,json,$version\r\n"\'=a ""b""\n",00ff,TRUE,open,"[1,{}]",1\r\n,,,,,\r\n',
     "sep=;\ninteger;bigint;Float;instant\n1.234.567;'9007199254740993;-1,5E-07;2026-01-01 10:30+01:00\n",
     'text\ttoken\tlist\t$escaped\na\\n\\303\\xa9\\q\t00\t{{a,"b c"},{}}\t\n',
   ],
   dictionary: ['"', "'", ",", ";", "\t", "\r\n", "E+18", "000", "Z", "mixed", "inf", "\\N", "\\x", "NULL"],
-  run({ readCsv }, input) {
+  run({ RowReader }, input) {
     const text = Buffer.from(input).toString();
-    const dialect = DIALECTS[input.length % (DIALECTS.length + 1)];
-    const read = (pieces: readonly string[]) =>
-      [...readCsv(pieces, columns, { dialect, warn() {} })].flatMap(({ rows }) => rows);
-    const rows = read([text]);
-    assert.deepEqual(read([text.slice(0, text.length >> 1), text.slice(text.length >> 1)]), rows);
-    for (const { text: line } of rows) {
+    const options = { dialect: dialectOf(input), warn() {}, report() {} };
+    const { layout, line: headerLine } = headers.findHeader(text, columns, options);
+    const [header, ...records] = recordsIn(text, layout).filter((record) => record.line >= headerLine);
+    if (header === undefined) return;
+    const reader = new RowReader(header, columns, { layout, hasMark: true, hasReturns: false }, options);
+    for (const record of records) {
+      let problemCount = 0;
+      const line = reader.read(record, () => problemCount++)?.text;
+      // No row may vanish without a problem.
+      assert.equal(line === undefined, problemCount > 0);
+      if (line === undefined) continue;
       // A cell must not inject a line break or an extra property into its row.
       assert.match(line, /^\{[^\r\n]*\}$/);
       for (const name of Object.keys(JSON.parse(line))) assert.match(name, /^[a-z]+$|^\$version$/);
@@ -83,4 +86,4 @@ const jsonRows: Parser<typeof json> = {
   isRefusal: ({ name }) => name === "ValueError",
 };
 
-export const parsers: readonly Parser[] = [textLines, csvRows, jsonRows];
+export const parsers: readonly Parser[] = [csvHeader, csvRows, jsonRows];

@@ -1,7 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { Fields } from "../history/forms.ts";
-import { rowOf, type Table } from "../history/records.ts";
+import { keyOf, records, rowOf, slotsWithin, type Table } from "../history/records.ts";
 import { differenceOf } from "../world/difference.ts";
 import { hasGap, isTooRich, mayBeLocked } from "../world/reasons.ts";
 import { Reference } from "../world/reference.ts";
@@ -43,13 +44,29 @@ export async function importRows(world: World): Promise<void> {
   );
   if (typeof outcome === "string") {
     const isLocked = mayBeLocked(world, "orders") || mayBeLocked(world, "totals");
-    if (isLocked || !isImportable(world, orders, version)) return;
+    if (isLocked || !isImportable(world, orders, version) || wouldErase(world, orders, version)) return;
     throw new Violation("confirmed refusals", `an import fails: ${outcome}`);
   }
   const reference = new Reference(world.reference);
   for (const order of orders) reference.put("orders", order);
   world.commit(reference);
   world.checked.push(version === deployment.active ? "imports" : "converted imports");
+}
+
+/** Whether the rows lack a field of the active release, and its fallback would replace a stored value. */
+function wouldErase({ history, deployment, reference }: World, orders: readonly Fields[], version: number): boolean {
+  const edits = history.editsBetween("Order", version, deployment.active);
+  const added = edits.filter(({ kind }) => kind === "add" || kind === "require");
+  // A field that contains records must not change at all, if one of those records is incomplete.
+  const parts = Object.entries(records["Order"]?.nested ?? {});
+  const fields = added.flatMap(({ slot }) => [
+    slot,
+    ...parts.filter(([, [, record]]) => slotsWithin(record).includes(slot)).map(([field]) => field),
+  ]);
+  return orders.some((order) => {
+    const stored = reference.get("orders", order[keyOf.orders]);
+    return stored !== undefined && fields.some((field) => !isDeepStrictEqual(stored[field], order[field]));
+  });
 }
 
 /** Rows of another release are accepted if a conversion and no migration lies between, and nothing is lost. */
