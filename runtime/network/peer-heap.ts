@@ -13,6 +13,11 @@ export function heapShareBytes(): number {
   return shareBytes;
 }
 
+/** What the values of one call may take once they are decoded. A full state leaves twice as much free. */
+export function decodedBytesMax(): number {
+  return Math.floor(heapShareBytes() / 2);
+}
+
 /** `limits.connectionsMax`, or fewer if that many clients would take more than half of the heap. */
 export function clientConnectionsMax(): number {
   return Math.min(limits.connectionsMax, Math.floor(heapLimitBytes() / 2 / CLIENT_BYTES));

@@ -26,6 +26,7 @@ export { endMap, mapOf, newMap } from "./maps.ts";
 export * from "./odd-integers.ts";
 export * from "./own-functions.ts";
 export type { Checksum, OwnType as CustomCodec, OwnType, OwnValue, WrittenFrame } from "./own-type.ts";
+export { spendHeap } from "./reading-budget.ts";
 export * from "./scalars.ts";
 export { Scale } from "./scale.ts";
 export * from "./shared-bits.ts";

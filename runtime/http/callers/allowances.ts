@@ -4,6 +4,7 @@ import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
 import { overloadText } from "../../protocol/shared/overload.ts";
 import type { GatewayRoute } from "../../server/member/gateway-listener.ts";
 import { limits } from "../limits.ts";
+import { bodyValuesMax } from "../messages/messages.ts";
 import { overloaded } from "../problem.ts";
 import type { Caller } from "./callers.ts";
 import { CallerRates, Quota, RefusalPace } from "./quotas.ts";
@@ -13,6 +14,8 @@ export class Allowances {
   readonly requests: Quota;
   readonly watches: Quota;
   readonly bodies: Quota;
+  /** The parsed JSON of a batch stays in the heap until all of its items are answered. */
+  readonly batchValues: Quota;
   readonly refusals: RefusalPace = new RefusalPace();
   readonly #route: GatewayRoute;
   readonly #rates: CallerRates;
@@ -29,6 +32,13 @@ export class Allowances {
     this.bodies = quota("bytes of bodies", "httpBodiesBytesMax", limits.httpCallerBodiesBytesMax);
     this.#calls = quota("calls that wait for the cluster", "requestsInFlightMax");
     this.#frames = quota("bytes of messages", "requestBytesInFlightMax", limits.httpCallerMessagesBytesMax);
+    const values = {
+      what: "values in batches",
+      limit: "httpBodiesBytesMax",
+      totalMax: 2 * bodyValuesMax(),
+      callerMax: undefined,
+    } as const;
+    this.batchValues = new Quota(route, values);
     this.#route = route;
     this.#rates = new CallerRates(route, "httpRequestsPerSecond", "requests", requestsPerSecond);
   }
@@ -71,8 +81,22 @@ export class Allowances {
     }
   }
 
+  /** Counts at least the values of a batch's body against `batchValues`, and returns that amount. */
+  takeValues(account: string, body: Uint8Array): number {
+    let count = 0;
+    for (const byte of body) if (byte === COMMA || byte === OPENING_BRACKET || byte === OPENING_BRACE) count += 1;
+    // A body with more values gets the status 413 from the parser, and not the advice to retry.
+    const amount = Math.min(count, bodyValuesMax());
+    this.batchValues.take(account, amount);
+    return amount;
+  }
+
   #chargeOnAllTransports(caller: Caller, amounts: Charge): void {
     const shortage = this.#route.charge(caller, caller.rates, amounts);
     if (shortage !== undefined) throw overloaded(overloadText(shortage), shortage.retryAfterMs);
   }
 }
+
+const COMMA = 0x2c;
+const OPENING_BRACKET = 0x5b;
+const OPENING_BRACE = 0x7b;

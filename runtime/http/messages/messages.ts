@@ -1,10 +1,12 @@
-import { heapShareBytes } from "../../network/peer-heap.ts";
+import { decodedBytesMax } from "../../network/peer-heap.ts";
 import { isRequestError } from "../../protocol/shared/errors.ts";
+import { tooManyValues } from "../../protocol/shared/too-many-values.ts";
 import type { FamilyCodec, FlowDefinition, Message, ServiceFamily } from "../../service/definition.ts";
 import { attempt } from "../../service/messages/service-messages.ts";
 import { withSortedMaps } from "../../service/messages/sorted-maps.ts";
 import { parseJson, WireError } from "../../wire/index.ts";
 import type { VersionedValue } from "../../wire/json/versions.ts";
+import { withHeapBudget } from "../../wire/reading-budget.ts";
 import { offHeap, type Reply } from "../exchange.ts";
 import { limits } from "../limits.ts";
 import { Problem, tooNew, tooOld } from "../problem.ts";
@@ -25,6 +27,14 @@ export type Content = Body | { readonly format: "json"; readonly json: unknown }
 /** A message that a caller has sent. */
 export interface Sent {
   readonly format: Format;
+  readonly frame: Uint8Array;
+  /** Whether the frame is known to have no map that is unsorted. */
+  readonly isSorted: boolean;
+  /** Reads the message again. It is not kept while the call waits, because it can take a hundred times its bytes. */
+  message(): Message;
+}
+
+interface Read {
   readonly message: Message;
   readonly frame: Uint8Array;
 }
@@ -35,6 +45,7 @@ export class Messages {
   readonly version: number | undefined;
   readonly #api: ApiDefinition;
   readonly #newest: number | undefined;
+  readonly #heapBytesMax = decodedBytesMax();
   readonly #writers: ReadonlyMap<string, ReadonlyMap<string, AnswerWriter>>;
 
   constructor(api: ApiDefinition, version: number | undefined) {
@@ -50,20 +61,24 @@ export class Messages {
    * represent it. A body that is a frame is passed on unchanged.
    */
   read(content: Content, family: ServiceFamily, names: readonly string[], activeVersion: number): Sent {
-    return checked(() => {
+    const read = (): Read => {
       if ("json" in content) return this.#readJson(withoutNulls(content.json), family, names, activeVersion);
       const { format, bytes } = content;
       if (format === "json")
         return this.#readJson(withoutNulls(bytes.length === 0 ? null : parseBody(bytes)), family, names, activeVersion);
-      const { message } = this.#codec(family).decode(bytes);
+      const { message } = this.#decodeSent(bytes, family);
       expectOneOf(names, message);
-      return { format, message, frame: bytes };
-    });
+      return { message, frame: bytes };
+    };
+    const { message, frame } = checked(read);
+    // This member has encoded the frame, and a message without objects has no map.
+    const isSorted = content.format === "json" && family === "command" && !hasObjects(message);
+    return { format: content.format, frame, isSorted, message: () => read().message };
   }
 
   /** A frame of a newer version in the active one; `undefined` if it is not newer, or the active version cannot hold it. */
   olderFrame(frame: Uint8Array, family: ServiceFamily, activeVersion: number): Uint8Array | undefined {
-    const given = this.#codec(family).decode(frame);
+    const given = this.#decodeSent(frame, family);
     if (given.version <= activeVersion) return undefined;
     return attempt(() => new FrameVersions(this.#api.definition, family, true).upTo(given, activeVersion));
   }
@@ -71,7 +86,7 @@ export class Messages {
   /** The `type` that a command claims, which may be any JSON value. */
   typeOfCommand(content: Content): unknown {
     if ("json" in content) return Reflect.get(Object(content.json), "type");
-    return checked(() => this.#codec("command").decode(content.bytes).message.type);
+    return checked(() => this.#decodeSent(content.bytes, "command").message.type);
   }
 
   /** The frame of a query whose fields are the parameters of a request's target. */
@@ -98,9 +113,7 @@ export class Messages {
   }
 
   /** The frame that is stored with a new idempotency key: the one with sorted maps. */
-  frameForKey({ format, message, frame }: Sent): Uint8Array {
-    // This member has encoded the frame, and a message without objects has no map.
-    const isSorted = format === "json" && Object.values(message).every((value) => typeof value !== "object");
+  frameForKey({ isSorted, frame }: Sent): Uint8Array {
     return isSorted ? frame : withSortedMaps(this.#codec("command"), frame);
   }
 
@@ -110,7 +123,7 @@ export class Messages {
    */
   *otherFramesForKey(sent: Sent, tried: Uint8Array): Generator<Uint8Array> {
     const codec = this.#codec("command");
-    const others = this.#versionsOf("command").others(sent.frame, sent.message, sent.format === "json");
+    const others = this.#versionsOf("command").others(sent.frame, sent.message(), sent.format === "json");
     const seen = [tried];
     for (const command of [sent.frame, ...others])
       for (const frame of [withSortedMaps(codec, command), command]) {
@@ -153,18 +166,33 @@ export class Messages {
     return { status, headers: Object.assign({ "content-type": mediaTypes[format] }, headers), body };
   }
 
-  #readJson(json: unknown, family: ServiceFamily, names: readonly string[], activeVersion: number): Sent {
+  #readJson(json: unknown, family: ServiceFamily, names: readonly string[], activeVersion: number): Read {
     const type = names.length === 1 ? names[0] : undefined;
     const { version } = this;
     const versioned: VersionedValue[] | undefined = version === undefined ? [] : undefined;
-    const message = this.#json(family).fromJsonValue(json, { type, missingAsNull: true, version, versioned });
+    const options = { type, missingAsNull: true, version, versioned };
+    const message = this.#withinHeap(() => this.#json(family).fromJsonValue(json, options));
     expectOneOf(names, message);
     const versions = this.#versionsOf(family);
     const frame =
       version === undefined
         ? versions.guessed(message, versioned ?? [], activeVersion)
         : versions.named(message, version, activeVersion);
-    return { format: "json", message, frame };
+    return { message, frame };
+  }
+
+  #decodeSent(frame: Uint8Array, family: ServiceFamily): Decoded {
+    return this.#withinHeap(() => this.#codec(family).decode(frame));
+  }
+
+  #withinHeap<Result extends object>(read: () => Result): Result {
+    const result = withHeapBudget(this.#heapBytesMax, read);
+    if (result !== undefined) return result;
+    throw new Problem(
+      413,
+      "ERR_PAYLOAD_TOO_LARGE",
+      `the message is refused, because ${tooManyValues(this.#heapBytesMax)}`,
+    );
   }
 
   #versionsOf(family: ServiceFamily): FrameVersions {
@@ -211,9 +239,18 @@ export function jsonOf(bytes: Uint8Array): unknown {
   return checked(() => parseBody(bytes));
 }
 
-/** Two bytes of JSON make an array that takes about 200 of the heap, so a small heap allows fewer values than a body can hold. */
+/** The values that a body of JSON may have. Two bytes can make one, so a small heap allows fewer than a body can hold. */
+export function bodyValuesMax(): number {
+  return Math.floor(decodedBytesMax() / JSON_VALUE_BYTES);
+}
+
 function parseBody(bytes: Uint8Array): unknown {
-  return parseJson(bytes, { valuesMax: Math.floor(heapShareBytes() / 100) });
+  return parseJson(bytes, { valuesMax: bodyValuesMax() });
+}
+
+function hasObjects(message: Message): boolean {
+  for (const value of Object.values(message)) if (typeof value === "object") return true;
+  return false;
 }
 
 function expectOneOf(names: readonly string[], { type }: Message): void {
@@ -245,3 +282,6 @@ export function checkBodyLength(byteLength: number): void {
   if (!(byteLength > limits.httpBodyBytesMax)) return;
   throw new Problem(413, "ERR_PAYLOAD_TOO_LARGE", `the body has more than ${limits.httpBodyBytesMax} bytes`);
 }
+
+/** What a parsed value takes of the heap. */
+const JSON_VALUE_BYTES = 80;

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Member } from "../../../generated/protocol/messages.ts";
 import { AccessReviews } from "../../access/access-reviews.ts";
 import { Gate } from "../../access/gate.ts";
-import { clientConnectionsMax } from "../../network/peer-heap.ts";
+import { clientConnectionsMax, decodedBytesMax } from "../../network/peer-heap.ts";
 import { MemberCore } from "../../protocol/member/member-core.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
@@ -224,6 +224,7 @@ export class MemberParts {
         isGateway: (client, capabilities) => gatewayAccess.admits(client, capabilities),
         mayBeGateway: (connectionId) => gatewayAccess.isMemberConnection(connectionId),
         connectionsMax: clientConnectionsMax(),
+        decodedBytesMax: decodedBytesMax(),
         unixMs: Date.now,
         newSessionId: randomUUID,
         isSending: (connectionId) => this.connections.listener?.isSending?.(connectionId) ?? false,

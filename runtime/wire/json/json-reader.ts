@@ -1,4 +1,5 @@
 import { mapOf, newMap } from "../maps.ts";
+import { spendHeap } from "../reading-budget.ts";
 import { hasFormerRules } from "../stored-rules.ts";
 import { hasOwn, isEqual, isRecord } from "../values.ts";
 import { WireError } from "../wire-error.ts";
@@ -114,6 +115,8 @@ export class JsonReader {
     if (this.#keys.push(key) > jsonDepthMax) throw tooDeepForJson();
     const value = this.#value(json, shape, path, deciders);
     this.#keys.pop();
+    // Defaults can make many values of a few bytes.
+    spendHeap(value instanceof Uint8Array ? BYTES_HEAP : typeof value === "object" ? OBJECT_HEAP : SCALAR_HEAP);
     return value;
   }
 
@@ -275,3 +278,8 @@ export function objectOf(json: unknown, path: string): JsonObject {
 function isJsonObject(json: unknown): json is JsonObject {
   return isRecord(json) && !(json instanceof RoundedNumber);
 }
+
+/** What a value takes of the heap, with its place in a list or an object. A text shares its characters with the JSON. */
+const SCALAR_HEAP = 16;
+const OBJECT_HEAP = 80;
+const BYTES_HEAP = 200;

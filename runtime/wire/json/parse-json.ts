@@ -124,7 +124,8 @@ class Parser {
         items.push(this.#value());
         this.#place.pop();
       } while (this.#goesOn("]"));
-    return items;
+    // The first `push` has made room for 17 items, which a copy does not have.
+    return items.slice();
   }
 
   /** Skips an opening bracket, and says whether a value follows. */
