@@ -83,6 +83,7 @@ export function openUnionSchema(
     ...keywords,
     additionalProperties: true,
     not: { required: ["type"], properties: { type: { enum: cases.map((one) => one.name) } } },
+    ...AS_PYTHON_DICT,
   });
   return {
     // Generated clients ignore `not`, so a listed case also fits the catch-all. With `anyOf` they take the first case that
@@ -100,6 +101,9 @@ export function openUnionSchema(
 export function placeholderFor(other: JsonSchema): JsonSchema {
   return { "x-placeholder": { oneOf: [other], discriminator: { propertyName: "type" } } };
 }
+
+/** For a class, datamodel-code-generator would admit only the placeholder as the `type` of an unlisted case. */
+export const AS_PYTHON_DICT: JsonSchema = { "x-python-import": { module: "builtins", name: "dict" } };
 
 /** The name of the schema to which a reference leads. */
 export function nameOf(reference: JsonSchema): string {

@@ -1,5 +1,5 @@
 import type { JsonSchema } from "../json/scalar-schemas.ts";
-import { nameOf } from "./dialects.ts";
+import { AS_PYTHON_DICT, nameOf } from "./dialects.ts";
 
 /** The schema of problem details (RFC 9457), as the HTTP API writes them. `refusal`: the schema of the call's refusals. */
 export function problemSchema(refusal?: JsonSchema): JsonSchema {
@@ -40,6 +40,7 @@ export const otherReasonSchema: JsonSchema = {
   properties: { type: { type: "string" } },
   required: ["type"],
   additionalProperties: true,
+  ...AS_PYTHON_DICT,
 };
 
 /** The problem that ends a watch. The schema rules out `type`, so that TypeScript can tell the problem from the answers. */

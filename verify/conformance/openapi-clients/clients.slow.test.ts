@@ -1,9 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, test } from "vitest";
-import { run } from "../run-command.ts";
+import { pythonTools } from "../codecs/python/tools.ts";
+import { run, runStep } from "../run-command.ts";
 import { generators } from "./generators.ts";
 import { apiOf, printed, sent, startProbe } from "./probe.ts";
 
@@ -44,3 +45,22 @@ for (const [language, program] of [
       },
     );
 }
+
+test("the pydantic models of datamodel-code-generator read the cases of the next release (needs python3)", async ({
+  expect,
+}) => {
+  const environment = {
+    PYTHONPATH: [await pythonTools(["datamodel-code-generator==0.119.0"]), folder].join(delimiter),
+  };
+  const generate = ["--input", "openapi.json", "--input-file-type", "openapi", "--output", "models.py"];
+  await runStep(folder, ["python3", "-m", "datamodel_code_generator", ...generate], environment);
+  const program = ["python3", join(import.meta.dirname, "read_models.py")];
+  const { output, errors } = await run(folder, program, environment);
+  expect(output.trimEnd().split("\n"), errors).toEqual([
+    "ShapeSquare Square",
+    "dict Star",
+    "dict Later",
+    "dict Locked",
+    "dict Gone",
+  ]);
+});
