@@ -1,4 +1,3 @@
-import { pausableWebSocket } from "#platform-websocket";
 import { RequestError } from "../protocol/shared/errors.ts";
 import { withMethods } from "../shell/check-options.ts";
 import type { ClientConnection, Listener, RoutingId, SendQueue, Transport } from "../transport/transport.ts";
@@ -29,7 +28,7 @@ export function connectTransport<Types extends CallTypes>(
   const requests = withSizeLimit(calls.requests, transport.name, transport.requestBytesMax);
   return openClient({ ...calls, requests }, options, (events) => {
     const received = (frame: Uint8Array) => deliverFrame(frame, calls.answers, events);
-    const connection = transport.connect(address, { received, lost: events.lost, socketClass: pausableWebSocket });
+    const connection = transport.connect(address, { received, lost: events.lost });
     const ends: Ends = {
       send: (frame) => connection.send(frame),
       close: () => connection.close(),

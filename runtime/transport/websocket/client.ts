@@ -25,7 +25,7 @@ export interface WebSocketOptions {
   readonly token?: string | (() => string | Promise<string>) | undefined;
   /** Allows `token` with a `ws://` address of another machine, to which it travels in clear text. Default: false. */
   readonly insecure?: boolean | undefined;
-  /** The class of the sockets. Default: the platform's own, or for typed calls in Node that of the package `ws`. */
+  /** The class of the sockets. Default: in Node that of the package `ws`, and elsewhere the platform's own. */
   readonly WebSocket?: SocketClass | undefined;
 }
 
@@ -57,8 +57,7 @@ export function webSocket(options: WebSocketOptions = {}): Transport {
     },
     connect(address, handlers) {
       const url = urlOf(address, needsTls);
-      const SocketOf = options.WebSocket ?? handlers.socketClass?.() ?? WebSocket;
-      return new WebSocketConnection(url, SocketOf as SocketClass, tokens, handlers);
+      return new WebSocketConnection(url, WebSocket, tokens, handlers);
     },
     listen: async () => {
       throw new InvalidArgumentError("webSocket() only connects: a server needs webSocketServer()");

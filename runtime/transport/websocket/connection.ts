@@ -18,8 +18,6 @@ export interface Socket {
   close(code?: number): void;
   /** Only sockets of the package `ws` can be closed without a closing handshake. */
   terminate?(): void;
-  /** Why the socket could not connect, if its event `error` does not say so. */
-  readonly failure?: string | undefined;
 }
 
 export type SocketClass = new (url: string | URL, protocols: string[]) => Socket;
@@ -117,8 +115,7 @@ export class WebSocketConnection implements ClientConnection {
     socket.onerror = ({ message, error }: SocketError) => {
       failure = message?.trim() || error?.code;
       // The event `close` that follows does not have the cause.
-      if (!this.wasOpen)
-        this.#loseSoon(socket.failure || failure || "the WebSocket did not open; a browser's console says why");
+      if (!this.wasOpen) this.#loseSoon(failure || "the WebSocket did not open; a browser's console says why");
     };
     socket.onclose = ({ code, reason }: { readonly code: number; readonly reason: string }) => {
       const isRefusal = this.#tokens.closed(token, code, reason) && this.#handlers.refused !== undefined;

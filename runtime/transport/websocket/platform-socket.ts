@@ -1,11 +1,6 @@
 import type { SocketClass } from "./connection.ts";
 
-/** The platform's own class of sockets. */
+/** The platform's own class of sockets. Bun and Deno get it too, because they only imitate the package `ws`. */
 export function platformWebSocket(): SocketClass {
   return globalThis.WebSocket;
-}
-
-/** A platform's own sockets are the only ones. */
-export function pausableWebSocket(): SocketClass | undefined {
-  return undefined;
 }
