@@ -11,8 +11,6 @@ export class RunLimits {
   readonly jwtKeysPauseMs: number = 5_000;
   /** Longest time for a fetch of keys. A request that waits for it must be answered within `authorizationTimeoutMs`. */
   readonly jwtKeysTimeoutMs: number = 3_000;
-  /** @internal How long a fetch of keys waits for `HTTPS_PROXY` before it asks the provider directly too. */
-  readonly jwtProxyHeadStartMs: number = 1_000;
   /**
    * How long fetched keys are used while their provider cannot be reached. The provider may have withdrawn a key
    * meanwhile.

@@ -40,7 +40,6 @@ export class ProviderKeys implements KeySource {
   #fetched: { readonly keys: readonly SigningKey[]; readonly at: number } | undefined;
   #fetching: Promise<void> | undefined;
   #hasFailed = false;
-  #bypassesProxy = false;
   #pausedUntil = 0;
   #askedAtSeconds = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -93,23 +92,13 @@ export class ProviderKeys implements KeySource {
     clearTimeout(this.#timer);
     const nowSeconds = Math.floor(Date.now() / 1000);
     try {
-      const { keys, proxyProblem } = await fetchKeys(this.#url, this.#stopped.signal);
-      this.#noteRoute(proxyProblem);
-      this.#take(keys);
+      this.#take(await fetchKeys(this.#url, this.#stopped.signal));
       this.#askedAtSeconds = nowSeconds;
     } catch (error) {
       if (!this.#stopped.signal.aborted) this.#fail(error as Error);
     }
     if (!this.#stopped.signal.aborted)
       this.#timer = setTimeout(() => void this.#fetchOrJoin(), limits.jwtKeysRefreshMs).unref();
-  }
-
-  #noteRoute(problem: string | undefined): void {
-    if (problem !== undefined && !this.#bypassesProxy) {
-      const message = `the keys of ${this.#setting} came directly, because the attempt with HTTPS_PROXY did not succeed`;
-      this.#logger.warn({ event: "jwtProxyFailed", problem }, message);
-    }
-    this.#bypassesProxy = problem !== undefined;
   }
 
   /** An empty set counts too, because the provider may have withdrawn its last key. */

@@ -2,8 +2,8 @@
 import { jwtUsers } from "../../../runtime/run/jwt-users.ts";
 import { limits } from "../../../runtime/run/limits.ts";
 
-const [keys, token = "", headStartMs] = process.argv.slice(2);
-Object.assign(limits, { jwtKeysTimeoutMs: 3_600_000, jwtProxyHeadStartMs: Number(headStartMs) });
+const [keys, token = "", timeoutMs] = process.argv.slice(2);
+Object.assign(limits, { jwtKeysTimeoutMs: Number(timeoutMs) });
 const log: object[] = [];
 const write = (fields: object) => void log.push(fields);
 const logger = { debug() {}, info() {}, warn: write, error: write };

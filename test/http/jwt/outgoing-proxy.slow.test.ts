@@ -38,7 +38,7 @@ async function stage(behaviour: "tunnels" | "refuses" | "hangs", holder?: string
     pipeline(socket, connect(port, "127.0.0.1"), socket, () => {});
   });
   const HTTPS_PROXY = `http://ann:hunter2@127.0.0.1:${await portOf(proxy)}`;
-  async function check(url: string, variables: NodeJS.ProcessEnv = {}, headStartMs = NEVER): Promise<unknown> {
+  async function check(url: string, variables: NodeJS.ProcessEnv = {}, timeoutMs = NEVER): Promise<unknown> {
     const program = [...sourceFlags, join(import.meta.dirname, "outgoing-proxy.child.ts")];
     const inherited = Object.entries(process.env).filter(([name]) => !/_proxy$/i.test(name));
     const env = {
@@ -47,7 +47,7 @@ async function stage(behaviour: "tunnels" | "refuses" | "hangs", holder?: string
       HTTPS_PROXY,
       ...variables,
     };
-    const args = [...program, url, await signer.sign(), `${headStartMs}`];
+    const args = [...program, url, await signer.sign(), `${timeoutMs}`];
     const { stdout } = await promisify(execFile)(process.execPath, args, { env });
     expect(stdout).not.toContain("hunter2");
     return JSON.parse(stdout);
@@ -74,15 +74,18 @@ test.each([
   ["refuses", {}, NEVER, /403/],
   ["hangs", {}, 50, /no answer within 50 ms/],
   ["tunnels", { HTTPS_PROXY: "ftp://ann:hunter2@127.0.0.1" }, NEVER, /Invalid URL/],
-] as const)("keys come directly if the proxy %s, with %j", async (behaviour, variables, headStartMs, problem) => {
+] as const)("no keys come past a proxy that %s, with %j", async (behaviour, variables, timeoutMs, problem) => {
   const { direct, check } = await stage(behaviour);
-  const log = [{ event: "jwtProxyFailed", problem: expect.stringMatching(problem) }];
-  expect(await check(direct, variables, headStartMs)).toEqual({ ...quiet, log });
+  const log = [{ event: "jwtKeysFailed", problem: expect.stringMatching(problem) }];
+  expect(await check(direct, variables, timeoutMs)).toMatchObject({
+    user: expect.stringContaining("cannot be asked now"),
+    log,
+  });
 });
 
-test("a proxy cannot lead to another provider, and the log has the problems of both routes", async () => {
+test("a proxy cannot lead to another provider", async () => {
   const { closed, check } = await stage("tunnels", "DNS:other.example");
-  const problem = expect.stringMatching(/^with HTTPS_PROXY: .*altnames.*; directly: .*ECONNREFUSED/);
+  const problem = expect.stringMatching(/altnames/);
   expect(await check(`https://${closed}`)).toMatchObject({
     user: expect.stringContaining("cannot be asked now"),
     log: [{ event: "jwtKeysFailed", problem }],
