@@ -1,5 +1,6 @@
 import { execFile, execFileSync } from "node:child_process";
 import { promisify } from "node:util";
+import { fileText } from "./text-file.ts";
 
 /** A file at a commit cannot be read. The message names the commit, the path and the reason. */
 export class GitError extends Error {
@@ -15,7 +16,7 @@ export async function readGitFile(ref: string, path: string, directory: string):
     throw new GitError(`"${ref}" is not the name of a commit, such as main or v1.2`);
   try {
     const { stdout } = await promisify(execFile)("git", showArguments(ref, path, directory), showOptions());
-    return stdout;
+    return fileText(stdout);
   } catch (error) {
     const reason = gitReason(error);
     const hint = reason.startsWith("invalid object name") ? await fetchHint(ref, directory) : "";
@@ -26,7 +27,7 @@ export async function readGitFile(ref: string, path: string, directory: string):
 /** Reads a further file at a commit that `readGitFile` has found. The message of its error has only the reason. */
 export function readGitFileNow(ref: string, path: string, directory: string): string {
   try {
-    return execFileSync("git", showArguments(ref, path, directory), { ...showOptions(), stdio: "pipe" });
+    return fileText(execFileSync("git", showArguments(ref, path, directory), { ...showOptions(), stdio: "pipe" }));
   } catch (error) {
     throw new GitError(gitReason(error), { cause: error });
   }
@@ -36,9 +37,9 @@ function showArguments(ref: string, path: string, directory: string): string[] {
   return ["-C", directory, "show", "--end-of-options", `${ref}:${path}`];
 }
 
-function showOptions(): { encoding: "utf8"; env: NodeJS.ProcessEnv; maxBuffer: number } {
+function showOptions(): { encoding: "buffer"; env: NodeJS.ProcessEnv; maxBuffer: number } {
   // git's messages become a part of ours, which are in English.
-  return { encoding: "utf8", env: { ...process.env, LC_ALL: "C" }, maxBuffer: gitOutputBytesMax };
+  return { encoding: "buffer", env: { ...process.env, LC_ALL: "C" }, maxBuffer: gitOutputBytesMax };
 }
 
 /** Explains how to fetch a missing commit. CI often clones only the newest commit of one branch. */
@@ -62,6 +63,7 @@ const gitOutputBytesMax: number = 16 * 1024 * 1024;
 
 function gitReason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
+  if ("code" in error && error.code === "ERR_ENCODING_INVALID_ENCODED_DATA") return "it is not UTF-8 text";
   if ("code" in error && error.code === "ENOENT") return "git is not installed";
   const said = "stderr" in error ? String(error.stderr) : error.message;
   const [line = ""] = said.split("\n").filter((text) => text.startsWith("fatal: "));

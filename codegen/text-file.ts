@@ -1,19 +1,13 @@
-/**
- * Decodes a file in UTF-8, or in UTF-16 with its byte-order mark. Carriage returns that are alone become line feeds,
- * because YAML and JSON are read by line feeds. Throws TypeError for other encodings.
- */
-export function decodeText(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  const encoding =
-    first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
-  const text = new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes);
-  return text.replaceAll(/\r(?!\n)/g, "\n");
+import { decodeText } from "../runtime/shell/decode-text.ts";
+
+/** Decodes a text file. Carriage returns that are alone become line feeds, because `yaml` knows no others. Throws `TypeError`. */
+export function fileText(bytes: Uint8Array): string {
+  return decodeText(bytes).replaceAll(/\r(?!\n)/g, "\n");
 }
 
-/** Gives a text the line ends and byte-order mark of the file that it replaces. */
+/** Gives a text the line ends of the file that it replaces. */
 export function inStyleOf(file: string, text: string): string {
-  const lines = file.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text;
-  return file.startsWith("\ufeff") ? `\ufeff${lines}` : lines;
+  return file.includes("\r\n") ? text.replaceAll("\n", "\r\n") : text;
 }
 
 /** Finds the beginning of an unresolved merge conflict. */

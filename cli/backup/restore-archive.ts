@@ -1,6 +1,5 @@
 /** The part of `hawser restore` that reads the archive of a continuous backup. */
 
-import { cleaned } from "../../runtime/run/variables.ts";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import type { OwnerRecord } from "../../runtime/server/archive/history/ownership.ts";
 import { ArchiveEndsError } from "../../runtime/server/archive/history/refusals.ts";
@@ -83,7 +82,7 @@ export async function restoreArchive(
 function takeOverOf(archive: Archive, record: OwnerRecord, choices: Choices): TakeOver | undefined {
   const recorded = record.owner?.deployment;
   if (recorded === undefined) return undefined;
-  const given = cleaned(process.env["BACKUP_OWNER"] ?? "") || undefined;
+  const given = process.env["BACKUP_OWNER"]?.trim() || undefined;
   // A start script also runs in each copy of its deployment, so it must prove its name, as `AUTO_RESTORE` does.
   if (given === recorded || (given === undefined && !choices["if-empty"])) return takingOver(archive, record, recorded);
   throw new CommandError(

@@ -3,7 +3,6 @@ import { createReadStream, existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
 import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
-import { cleaned } from "../../runtime/run/variables.ts";
 import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
 import type { LoadTables } from "../../runtime/state/stored-state.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
@@ -95,10 +94,10 @@ const options = {
 type Values = ReturnType<typeof parseOptions<typeof options>>["values"];
 
 async function restore(args: readonly string[], output: CommandOutput): Promise<ExitCode> {
-  // The arguments are cleaned as the server cleans its variables, because a start script passes those variables on. Without
-  // the same cleaning they could name another archive or store.
+  // The arguments are trimmed as the server trims its variables, because a start script passes those variables on. Otherwise
+  // they could name another archive or store.
   const asSettings = args.map((arg) =>
-    arg.replace(/^(--[\w-]+=|)(.*)$/s, (_, flag, value) => (existsSync(value) ? arg : flag + cleaned(value))),
+    arg.replace(/^(--[\w-]+=|)(.*)$/s, (_, flag, value) => (existsSync(value) ? arg : flag + value.trim())),
   );
   const { values, positionals } = parseOptions("restore", asSettings, options);
   const [source, ...more] = positionals;

@@ -9,7 +9,7 @@ export class KnownFailures {
   readonly #lines: readonly { readonly text: string; readonly pattern: string }[];
 
   constructor(text: string) {
-    const content = text.replace(/^\ufeff/, "").trimEnd();
+    const content = text.trimEnd();
     const lines = content === "" ? [] : content.split(/\r?\n/);
     this.#lines = lines.map((line) => ({ text: line, pattern: line.replace(/(^|\s)#.*/s, "").trim() }));
   }

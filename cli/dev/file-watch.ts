@@ -68,7 +68,7 @@ export function fingerprintOf(path: string): string {
 /** The text of a file; empty if it is missing, or cannot be read. */
 export function textIfAny(path: string): string {
   try {
-    return readFileSync(path, "utf8");
+    return new TextDecoder().decode(readFileSync(path));
   } catch {
     return "";
   }

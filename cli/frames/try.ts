@@ -1,7 +1,7 @@
 import { buffer } from "node:stream/consumers";
 import { textOfFile } from "../../codegen/hex/parse-hex.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
-import { decodeText } from "../../codegen/text-file.ts";
+import { fileText } from "../../codegen/text-file.ts";
 import type { FramesFile } from "../../codegen/try/frames-file.ts";
 import type { FrameResult } from "../../codegen/try/try-frame.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
@@ -123,7 +123,7 @@ async function readFrames(file: string, chunks: AsyncIterable<Uint8Array>): Prom
 
 function textOf(bytes: Uint8Array, file: string): string {
   try {
-    return decodeText(bytes);
+    return fileText(bytes);
   } catch (error) {
     throw new CommandError(`cannot read ${file}: it is not UTF-8 text`, { cause: error });
   }

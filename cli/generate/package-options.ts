@@ -12,6 +12,7 @@ import { lowerSchema } from "../../codegen/model/lower.ts";
 import { pascalCase } from "../../codegen/model/naming.ts";
 import { reasonOf } from "../../codegen/output.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
+import { fileText } from "../../codegen/text-file.ts";
 import { CommandError } from "../command.ts";
 
 interface Target extends Pick<GenerateOptions, "emit" | "javaPackage"> {
@@ -75,9 +76,7 @@ function hasOwnFunctions(folder: string, { hasFunctions }: PackageLanguage, need
 
 function read(path: string): string {
   try {
-    return readFileSync(path, "utf8")
-      .replace(/^\ufeff/, "")
-      .replaceAll("\r\n", "\n");
+    return fileText(readFileSync(path)).replaceAll("\r\n", "\n");
   } catch (error) {
     throw new CommandError(`cannot read ${path}: ${reasonOf(error)}`, { cause: error });
   }

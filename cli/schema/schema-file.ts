@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { reasonOf } from "../../codegen/output.ts";
 import type { Diagnostic } from "../../codegen/schema/diagnostics.ts";
 import { isLibrary, type SchemaDocument } from "../../codegen/schema/document.ts";
-import { decodeText } from "../../codegen/text-file.ts";
+import { fileText } from "../../codegen/text-file.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 
 /** Reads and checks a schema. Prints its problems to standard error and then returns `undefined`. `onImport` gets each imported file. */
@@ -38,7 +38,7 @@ export async function printDiagnostics(diagnostics: readonly Diagnostic[], outpu
 export async function readTextFile(path: string): Promise<string> {
   const bytes = await readBinaryFile(path);
   try {
-    return decodeText(bytes);
+    return fileText(bytes);
   } catch (error) {
     const isTooLong = bytes.length > constants.MAX_STRING_LENGTH;
     const why = isTooLong ? `it has more than ${constants.MAX_STRING_LENGTH} bytes` : "it is not UTF-8 text";

@@ -35,8 +35,8 @@ Examples:
     const { asReleased, historyPathOf } = await import("../../codegen/schema/short/history.ts");
     const [text, history] = [await readTextFile(file), historyPathOf(file)];
     // The file cannot be loaded without its history.
-    const [, service] = /^\ufeff?["']?service["']?[ \t]*:\s*["']?(\w+)/m.exec(text) ?? [];
-    const [, release = "0"] = /^\ufeff?["']?release["']?[ \t]*:\s*(\d+)/m.exec(text) ?? [];
+    const head = (await import("yaml")).parseDocument(text);
+    const [service, release] = [head.get("service"), head.get("release") ?? 0];
     if (service === undefined)
       throw new CommandError(`${file} is not in the short form; hawser freeze writes its lock`);
     if (source === undefined && !existsSync(history))

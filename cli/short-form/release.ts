@@ -156,5 +156,5 @@ function withReleaseLine(text: string, release: number): string {
   const line = /^(["']?release["']?[ \t]*:[ \t]*)[^\s#]*/m;
   if (line.test(text)) return text.replace(line, `$1${release}`);
   const end = text.includes("\r\n") ? "\r\n" : "\n";
-  return text.replace(/^\ufeff?["']?service["']?[ \t]*:.*/m, `$&${end}release: ${release}`);
+  return text.replace(/^["']?service["']?[ \t]*:.*/m, `$&${end}release: ${release}`);
 }

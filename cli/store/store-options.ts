@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import type { EtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
 import { secretOf } from "../../runtime/run/settings.ts";
-import { booleanOf, cleaned } from "../../runtime/run/variables.ts";
+import { booleanOf } from "../../runtime/run/variables.ts";
+import { keyFileText } from "../../runtime/security/key-file-text.ts";
 import { readSecretFile } from "../../runtime/security/secret-file.ts";
 import { leavesMachineInClearText } from "../../runtime/shell/clear-text.ts";
 import { CommandError } from "../command.ts";
@@ -63,7 +64,7 @@ export function selectedStore(values: StoreValues): SelectedStore | undefined {
 
 /** Whether the server's variable allows links to other machines without TLS. */
 export function isInsecure(): boolean {
-  return booleanOf(cleaned(process.env["INSECURE"] ?? "")) === true;
+  return booleanOf((process.env["INSECURE"] ?? "").trim()) === true;
 }
 
 /** Throws a CommandError if `what` would reach another machine without TLS. */
@@ -84,16 +85,17 @@ function passwordOf({ user, "password-file": path }: StoreValues): string | unde
   return password;
 }
 
-/** The text of a file with one secret, without the byte order mark and the line break that editors add. */
+/** The text of a file with one secret, without the line break that editors add. */
 export function secretIn(option: string, path: string | undefined): string | undefined {
-  return fileOf(option, path, true)?.replace(/^\uFEFF|\r?\n$/g, "");
+  return fileOf(option, path, true)?.replace(/\r?\n$/, "");
 }
 
 /** The text of the file that an option names. Throws a CommandError. */
 export function fileOf(option: string, path: string | undefined, isSecret = false): string | undefined {
   if (path === undefined) return undefined;
   try {
-    return (isSecret ? readSecretFile(path, `the file of --${option}`) : readFileSync(path)).toString();
+    const name = `the file of --${option}`;
+    return keyFileText(isSecret ? readSecretFile(path, name) : readFileSync(path), name);
   } catch (error) {
     if (error instanceof InvalidArgumentError) throw asCommandError(error);
     // The path is not shown, because it may be the secret itself.

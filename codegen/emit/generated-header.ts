@@ -17,6 +17,6 @@ export function sourceOfGenerated(text: string): string | undefined {
 }
 
 const header =
-  /^\ufeff?(?:<!doctype html>\s+)?(?:\/\/|#|--|<!--|\{\s*"(?:\$|x-)comment":\s*") ?Generated from (.+) by \\?"hawser generate\\?"\./i;
+  /^(?:<!doctype html>\s+)?(?:\/\/|#|--|<!--|\{\s*"(?:\$|x-)comment":\s*") ?Generated from (.+) by \\?"hawser generate\\?"\./i;
 /** An upper bound for the length of the header, even with the longest file name. */
 export const headerCharactersMax = 500;

@@ -195,7 +195,7 @@ export function withRetiredVersionsOf(lock: Lock | undefined, baseline: Baseline
 function parseShape(text: string): LockFile {
   let data: unknown;
   try {
-    data = JSON.parse(text.replace(/^\ufeff/, ""));
+    data = JSON.parse(text);
   } catch (error) {
     const conflict = mergeConflictIn(text);
     if (conflict !== undefined) throw new LockError(`line ${conflict.line} begins a merge conflict; ${mergeHint}`);

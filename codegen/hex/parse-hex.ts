@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import { decodeText } from "../text-file.ts";
+import { fileText } from "../text-file.ts";
 import { bytesOfDigits, parseDigits } from "./digits.ts";
 import { parseDump } from "./dump.ts";
 import { parseLiteral } from "./literals.ts";
@@ -10,9 +10,7 @@ import { parseLiteral } from "./literals.ts";
  */
 export function parseHex(text: string): Uint8Array {
   if (text.length % 2 === 0 && text !== "" && !/[^0-9a-f]/i.test(text)) return bytesOfDigits(text);
-  const plain = stripVTControlCharacters(text)
-    .replace(/^\ufeff/, "")
-    .replaceAll(/\r\n?/g, "\n");
+  const plain = stripVTControlCharacters(text).replaceAll(/\r\n?/g, "\n");
   // Web pages and mail programs align the columns of a dump with non-breaking spaces.
   return parseDump(plain.replaceAll("\u00a0", " ")) ?? parseLiteral(plain) ?? parseDigits(plain);
 }
@@ -21,7 +19,7 @@ export function parseHex(text: string): Uint8Array {
 export function textOfFile(content: Uint8Array): string | undefined {
   const isPrintable = (text: string) => text !== "" && !/[^\P{Cc}\t\n\r]/u.test(stripVTControlCharacters(text));
   try {
-    const text = decodeText(content);
+    const text = fileText(content);
     return isPrintable(text) ? text : undefined;
   } catch {
     // The column of characters of a dump can be in an encoding of Windows.

@@ -70,7 +70,7 @@ function bytesOf(hex: string, where: string): Uint8Array {
 
 function parsed(text: string): unknown {
   try {
-    return JSON.parse(text.replace(/^\ufeff/, ""));
+    return JSON.parse(text);
   } catch (error) {
     throw new FramesFileError(`is not JSON: ${error instanceof Error ? error.message : String(error)}`, {
       cause: error,

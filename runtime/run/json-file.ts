@@ -4,8 +4,7 @@ import { parseJson, WireError } from "../wire/index.ts";
 
 /** Reads a file that must have a JSON object, such as `example`. Throws `InvalidArgumentError`. */
 export function parseJsonObject(bytes: Uint8Array, fileName: string, example: string): object {
-  const text = keyFileText(bytes);
-  if (text.includes("\uFFFD")) throw new InvalidArgumentError(`${fileName} is not UTF-8`);
+  const text = keyFileText(bytes, fileName);
   if (!text.trimStart().startsWith("{"))
     throw new InvalidArgumentError(`${fileName} must be a JSON object, such as ${example}`);
   try {

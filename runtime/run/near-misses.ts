@@ -4,7 +4,7 @@ import { DEFAULTS, type ProgramOptions, servesHttp } from "./options.ts";
 import { settingsReplacedBy } from "./own-engine.ts";
 import { type SettingName, settingOf } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
-import { cleaned, RESTRICTIONS, settingNear } from "./variables.ts";
+import { RESTRICTIONS, settingNear } from "./variables.ts";
 
 /**
  * Throws `InvalidArgumentError` if a variable's name is close to that of a setting, and the setting is not given in another
@@ -12,12 +12,12 @@ import { cleaned, RESTRICTIONS, settingNear } from "./variables.ts";
  * ignoring it would admit callers that the operator means to refuse.
  */
 export function checkNearMisses(settings: Settings, program: ProgramOptions): void {
-  for (const [variable, value] of settings.variables) {
-    const name = cleaned(value) === "" ? undefined : settingNear(variable);
+  for (const [variable, value = ""] of Object.entries(settings.variables)) {
+    const name = value.trim() === "" ? undefined : settingNear(variable);
     if (name === undefined || !applies(name, settings, program)) continue;
     const { flag, variable: usual } = settingOf(name);
     const right = flag === undefined && /_FILE$/i.test(variable) ? `${usual}_FILE` : usual;
-    if (settings.has(name) || settings.variables.has(right)) continue;
+    if (settings.has(name) || right in settings.variables) continue;
     // The program has read the variable itself, and passed it on as a default.
     const standard = settings.text(name);
     if (standard === value) continue;

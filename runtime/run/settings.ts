@@ -8,7 +8,7 @@ import type { StateChoice } from "../server/archive/wanted-state.ts";
 import { checkKeys, describe } from "../shell/check-options.ts";
 import { REMOVED_SETTINGS } from "../shell/removed-settings.ts";
 import { flagOf, type SettingName, settingNames, settingOf } from "./setting-table.ts";
-import { booleanOf, cleaned, shellProblem, variablesOf } from "./variables.ts";
+import { booleanOf, checkVariableNames, shellProblem } from "./variables.ts";
 
 /** Values for settings that neither a flag nor a variable gives, written as on a command line. */
 export type SettingDefaults = Readonly<Partial<Record<SettingName, string | undefined>>>;
@@ -41,7 +41,7 @@ export class Settings {
   /** The file of `--export-archive`, and the flags that choose its state. */
   readonly archiveExport: (StateChoice & { readonly path: string }) | undefined;
   /** All variables, including those that are not settings. */
-  readonly variables: ReadonlyMap<string, string>;
+  readonly variables: NodeJS.ProcessEnv;
   /** Warnings about flags and variables that have no effect. They are logged at startup. */
   readonly warnings: string[] = [];
   readonly #given = new Map<SettingName, Given>();
@@ -66,7 +66,8 @@ export class Settings {
       throw new InvalidArgumentError("--try-upgrade needs one backup or archive");
     this.upgradeSource = source as string | undefined;
     this.archiveExport = archiveExportIn(flags);
-    this.variables = variablesOf(environment);
+    checkVariableNames(environment);
+    this.variables = environment;
     refuseRemovedVariables(this.variables);
     this.#defaults = defaults;
     for (const name of settingNames) {
@@ -218,7 +219,7 @@ export class Settings {
 export function secretOf(name: SettingName, environment: NodeJS.ProcessEnv): string | undefined {
   const { variable } = settingOf(name);
   const given = environment[variable] ? variable : `${variable}_FILE`;
-  return variableOf(name, new Map([[given, environment[given] ?? ""]]))?.text;
+  return variableOf(name, { [given]: environment[given] })?.text;
 }
 
 function refuseRemovedFlags(args: readonly string[]): void {
@@ -229,9 +230,9 @@ function refuseRemovedFlags(args: readonly string[]): void {
 }
 
 /** A variable that is empty or off asks for what the server does anyway. */
-function refuseRemovedVariables(variables: ReadonlyMap<string, string>): void {
+function refuseRemovedVariables(variables: NodeJS.ProcessEnv): void {
   for (const { variable, advice } of REMOVED_SETTINGS) {
-    const text = variable === undefined ? "" : cleaned(variables.get(variable) ?? "");
+    const text = variable === undefined ? "" : (variables[variable] ?? "").trim();
     if (text !== "" && booleanOf(text) !== false) throw new InvalidArgumentError(`${variable} was removed: ${advice}`);
   }
 }
@@ -273,20 +274,24 @@ function archiveExportIn(flags: ReturnType<typeof parseFlags>): Settings["archiv
 }
 
 /** An empty variable counts as not set, because that is how unit files and containers unset one. */
-function variableOf(name: SettingName, variables: ReadonlyMap<string, string>): Given | undefined {
+function variableOf(name: SettingName, variables: NodeJS.ProcessEnv): Given | undefined {
   const { flag, variable } = settingOf(name);
-  const written = variables.get(variable) ?? "";
+  const written = variables[variable] ?? "";
   // People choose this password, so quotes and spaces can be part of it.
-  const text = name === "etcdPassword" ? written.replace(/\r$/, "") : cleaned(written);
+  const text = name === "etcdPassword" ? written.replace(/\r$/, "") : written.trim();
+  if (name !== "etcdPassword" && /^(["']).*\1$/.test(text))
+    throw new InvalidArgumentError(
+      `${variable} has quotes around its value, which no shell has removed: leave them out`,
+    );
   const by = `${variable}_FILE`;
-  const path = flag === undefined ? cleaned(variables.get(by) ?? "") : "";
+  const path = flag === undefined ? (variables[by] ?? "").trim() : "";
   // Any text is accepted as one of these secrets, so the mistake would show only at a restore, or never.
   const problem = name === "backupKey" || name === "httpJwtSecret" ? shellProblem(text) : undefined;
   if (problem !== undefined)
     throw new InvalidArgumentError(`${variable} cannot be used: ${problem}. The file of ${by} can have any secret`);
   if (path === "") return text === "" ? undefined : { text, by: variable };
   if (text !== "") throw new InvalidArgumentError(`${variable} and ${by} are both set: leave one of them out`);
-  return { text: keyFileText(readFile(path, by, true)).replace(/\r?\n$/, ""), by };
+  return { text: keyFileText(readFile(path, by, true), `the file of ${by}`).replace(/\r?\n$/, ""), by };
 }
 
 function readFile(path: string, by: string, isSecret = false): Buffer {

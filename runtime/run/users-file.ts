@@ -16,7 +16,7 @@ export interface Users {
  */
 export function parseUsers(bytes: Uint8Array, fileName: string): Users {
   const names = new Map<string, string>();
-  for (const [index, line] of keyFileText(bytes)
+  for (const [index, line] of keyFileText(bytes, fileName)
     .split(/\r\n?|\n/)
     .entries()) {
     const [name = "", token = "", ...rest] = line.trim().split(/\s+/);

@@ -2,34 +2,19 @@ import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { type SettingName, settingNames, settingOf } from "./setting-table.ts";
 
 /**
- * The environment, with the variable names that its author intended. `node --env-file` leaves a byte-order mark, a
- * shell keyword, and whole lines without `=` in the next variable's name. Throws `InvalidArgumentError` if a setting
- * cannot be recovered.
+ * Throws `InvalidArgumentError` if a setting is only a part of a variable's name, and so would be lost. `node --env-file` leaves a
+ * byte order mark or a shell's keyword there.
  */
-export function variablesOf(environment: NodeJS.ProcessEnv): ReadonlyMap<string, string> {
-  const variables = new Map<string, string>();
-  for (const [written, value] of Object.entries(environment)) {
-    if (written.startsWith("\uFFFD\uFFFD")) {
-      throw new InvalidArgumentError("the file of variables is in UTF-16, so its settings are lost: save it as UTF-8");
-    }
-    const lines = written.split(/[\r\n]/).map((line) => line.trim().replace(/^(export\s+|set\s+|\$env:)/i, ""));
-    for (const [at, line] of lines.entries()) {
-      const [word = ""] = line.split(/[:\s]/, 1);
-      if (!KNOWN.has(word) || (word === line && at === lines.length - 1)) continue;
-      throw new InvalidArgumentError(`the line of ${word} in the file of variables must be written as ${word}=VALUE`);
-    }
-    const last = lines.at(-1) ?? "";
-    // The environment wins over a file. On Windows it also finds a name in any case.
-    const name = last.toUpperCase() in environment ? last.toUpperCase() : last;
-    const text = Object.hasOwn(environment, name) ? environment[name] : value;
-    if (text !== undefined && !name.startsWith("#")) variables.set(name, text);
+export function checkVariableNames(environment: NodeJS.ProcessEnv): void {
+  for (const written of Object.keys(environment)) {
+    const name = written.split(/[\s:]/).find((word) => KNOWN.has(word));
+    if (written.startsWith("\uFFFD\uFFFD") || (name !== undefined && written.startsWith("\uFEFF")))
+      throw new InvalidArgumentError(
+        "the file of variables loses settings: save it as UTF-8 without a byte order mark",
+      );
+    if (name !== undefined && name !== written)
+      throw new InvalidArgumentError(`the line of ${name} in the file of variables must be written as ${name}=VALUE`);
   }
-  return variables;
-}
-
-/** Docker's `--env-file` keeps quotes, and a file from Windows leaves a carriage return. */
-export function cleaned(text: string): string {
-  return text.trim().replace(/^(["'])(.*)\1$/, "$2");
 }
 
 /** `undefined` if the text is no word for true or false. */

@@ -1,14 +1,11 @@
-/**
- * Decodes a key file in UTF-8 or UTF-16, with or without a byte-order mark. PowerShell's `>` writes UTF-16, and editors
- * on Windows add the mark.
- */
-export function keyFileText(bytes: Uint8Array): string {
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
-}
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { decodeText } from "../shell/decode-text.ts";
 
-/** A certificate is ASCII, so in UTF-16 every second byte is zero. */
-function encodingOf([first, second]: Uint8Array): string {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return "utf-16be";
-  return "utf-8";
+/** The text of a file with keys or settings. Throws `InvalidArgumentError`, whose message quotes nothing from the file. */
+export function keyFileText(bytes: Uint8Array, fileName: string, cure = "save it as UTF-8"): string {
+  try {
+    return decodeText(bytes);
+  } catch (cause) {
+    throw new InvalidArgumentError(`${fileName} is not UTF-8 text: ${cure}`, { cause });
+  }
 }

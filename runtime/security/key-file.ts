@@ -79,7 +79,8 @@ function readCertificate(path: string): ReadCertificate {
     if (stats.size > fileBytesMax) {
       throw malformed(path, `has ${stats.size} bytes, a key file has at most ${fileBytesMax}`);
     }
-    return { certificate: parseCertificate(keyFileText(readFileSync(file))), stats };
+    const text = whatIsIn(path, () => keyFileText(readFileSync(file), "it"));
+    return { certificate: parseCertificate(text), stats };
   } catch (error) {
     throw error instanceof KeyFileError ? error : unreadable(path, error);
   } finally {

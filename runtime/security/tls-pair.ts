@@ -18,7 +18,7 @@ export interface TlsPair {
 }
 
 /**
- * Reads a chain and its key, each in PEM or DER. OpenSSL compares only keys of one type, and accepts any other pair, with which
+ * Reads a chain and its key, both in PEM. OpenSSL compares only keys of one type, and accepts any other pair, with which
  * every handshake then fails. Throws `InvalidArgumentError`.
  */
 export function parseTlsPair(certFile: NamedFile, keyFile: NamedFile): TlsPair {
@@ -46,14 +46,16 @@ export function parseTlsPair(certFile: NamedFile, keyFile: NamedFile): TlsPair {
 
 /** Reads one or more certificates. Throws `InvalidArgumentError`. */
 export function parseCertificates([bytes, name]: NamedFile): readonly X509Certificate[] {
-  const text = keyFileText(bytes);
+  const text = keyFileText(bytes, name, "if it is in DER, convert it to PEM by openssl x509 -inform der");
   const blocks = text.split(/(?=-----BEGIN )/).filter((block) => /^-----BEGIN [\w ]*CERTIFICATE-/.test(block));
+  if (blocks.length === 0) {
+    const content = text.includes("PRIVATE KEY") ? "a key, but no certificate" : "no certificate in PEM";
+    throw new InvalidArgumentError(`${name} has ${content}`);
+  }
   try {
-    return (blocks.length === 0 ? [bytes] : blocks).map((block) => new X509Certificate(block));
+    return blocks.map((block) => new X509Certificate(block));
   } catch (cause) {
-    const other = text.includes("PRIVATE KEY") ? "a key, but no certificate" : "no certificate in PEM or DER";
-    const content = blocks.length === 0 ? other : "a certificate that is damaged or cut short";
-    throw new InvalidArgumentError(`${name} has ${content}`, { cause });
+    throw new InvalidArgumentError(`${name} has a certificate that is damaged or cut short`, { cause });
   }
 }
 
@@ -72,21 +74,16 @@ export function checkKeyFits({ cert, key, passphrase }: SecureContextOptions = {
 }
 
 function parseKey([bytes, name]: NamedFile): KeyObject {
-  const text = keyFileText(bytes);
+  const text = keyFileText(bytes, name, "if it is in DER, convert it to PEM by openssl pkey -inform der");
   if (/BEGIN ENCRYPTED|4,ENCRYPTED/.test(text)) {
     throw new InvalidArgumentError(`${name} has a key with a passphrase: remove that by openssl pkey`);
   }
-  const inDer = DER_TYPES.map((type) => ({ key: Buffer.from(bytes), format: "der", type }) as const);
-  for (const form of [text, ...inDer]) {
-    try {
-      return createPrivateKey(form);
-    } catch {
-      // Try the next format.
-    }
+  try {
+    return createPrivateKey(text);
+  } catch (cause) {
+    const content = text.includes("CERTIFICATE-") ? "a certificate, but no private key" : "no private key in PEM";
+    throw new InvalidArgumentError(`${name} has ${content}`, { cause });
   }
-  const content = text.includes("CERTIFICATE-") ? "a certificate, but no private key" : "no private key in PEM or DER";
-  throw new InvalidArgumentError(`${name} has ${content}`);
 }
 
 const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
-const DER_TYPES = ["pkcs8", "pkcs1", "sec1"] as const;

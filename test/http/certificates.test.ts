@@ -38,9 +38,7 @@ function fakeClock(): void {
 test("a pair is the same however it was saved", () => {
   const { read, cert, key, ca } = stage();
   const windows = (text: string) => Buffer.from(`\uFEFF${text.replaceAll("\n", "\r\n")}`, "utf16le");
-  const der = createPrivateKey(key).export({ type: "sec1", format: "der" });
   expect(read(windows(cert), windows(key))).toEqual({ cert, key });
-  expect(read(new X509Certificate(cert).raw, der)).toEqual({ cert, key });
   expect(read(`Bag Attributes\n${key}${cert}${ca}`, cert + key)).toEqual({ cert: cert + ca, key });
 });
 
@@ -51,6 +49,9 @@ test("a pair that cannot work is refused with its cause and its setting", () => 
   expect(() => read(ca + cert, key)).toThrow("HTTP_CERT has its chain in the wrong order");
   expect(() => read(cert, locked)).toThrow("HTTP_KEY has a key with a passphrase");
   expect(() => read(key, cert)).toThrow("HTTP_CERT has a key, but no certificate");
+  const der = createPrivateKey(key).export({ type: "sec1", format: "der" });
+  expect(() => read(new X509Certificate(cert).raw, key)).toThrow("convert it to PEM by openssl x509 -inform der");
+  expect(() => read(cert, der)).toThrow("convert it to PEM by openssl pkey -inform der");
   expect(() => read(cert, cert)).toThrow("HTTP_KEY has a certificate, but no private key");
 });
 

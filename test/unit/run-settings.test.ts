@@ -16,8 +16,8 @@ describe("settings", () => {
     ]);
   });
 
-  test("values from files of variables lose their quotes and carriage returns", () => {
-    const settings = new Settings([], { ETCD: '"http://a:1, http://b:1,"\r', MUST_EXIST: "'True'", INSECURE: "0" }, {});
+  test("values from files of variables lose their carriage returns", () => {
+    const settings = new Settings([], { ETCD: "http://a:1, http://b:1,\r", MUST_EXIST: "True", INSECURE: "0" }, {});
     expect([settings.list("etcd"), settings.isOn("mustExist"), settings.isOn("insecure")]).toEqual([
       ["http://a:1", "http://b:1"],
       true,

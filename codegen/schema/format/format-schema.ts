@@ -2,7 +2,6 @@ import { type Diagnostic, DiagnosticSink } from "../diagnostics.ts";
 import type { SchemaValue } from "../document.ts";
 import { reportsOtherFormat } from "../other-formats.ts";
 import { readSchemaSource } from "../schema-source.ts";
-import { isShortText } from "../short/short-document.ts";
 import { commentsOf } from "./comments.ts";
 import { inKeyOrder, type SchemaPath } from "./key-order.ts";
 import { printTree } from "./print-tree.ts";
@@ -22,12 +21,12 @@ export type FormatResult =
  * The text must be YAML as schemas use it, but need not be a valid schema. `file` names it in diagnostics.
  */
 export function formatSchema(text: string, file: string): FormatResult {
-  const before = text.replace(/^\ufeff/, "").replaceAll(/\r\n?/g, "\n");
+  const before = text.replaceAll(/\r\n?/g, "\n");
   const sink = new DiagnosticSink(before, file);
   const source = reportsOtherFormat(file, sink) ? undefined : readSchemaSource(before, sink);
   const { diagnostics } = sink;
   if (source === undefined || diagnostics.length > 0) return { ok: false, diagnostics };
-  const after = printTree(readSourceTree(before), isShortText(before));
+  const after = printTree(readSourceTree(before), source.has("/service") && !source.has("/protocol"));
   requireSame(source.data, before, after, file);
   return { ok: true, text: after };
 }

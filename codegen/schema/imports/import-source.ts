@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { reasonOf } from "../../output.ts";
-import { decodeText } from "../../text-file.ts";
+import { fileText } from "../../text-file.ts";
 import { schemaLengthMax } from "../schema-source.ts";
 
 /** Where the imports of a schema come from. */
@@ -26,7 +26,7 @@ export function readImportedFile(path: string): string {
     throw new Error(reasonOf(error), { cause: error });
   }
   try {
-    return decodeText(bytes);
+    return fileText(bytes);
   } catch (error) {
     throw new Error("it is not UTF-8 text", { cause: error });
   }

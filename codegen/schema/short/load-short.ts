@@ -143,7 +143,7 @@ function docsIn(text: string, source: SchemaSource): Map<string, string> {
   for (const pointer of source.pointers) {
     const { start } = source.key(pointer);
     const line = lineStartOf(start);
-    if (pointer === "" || start - line > 200 || !/^[\s\ufeff-]*$/.test(text.slice(line, start))) continue;
+    if (pointer === "" || start - line > 200 || !/^[\s-]*$/.test(text.slice(line, start))) continue;
     const found = [byLine.get(line)];
     for (let above = line; above > 0;) {
       above = lineStartOf(above - 1);

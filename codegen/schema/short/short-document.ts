@@ -1,3 +1,4 @@
+import { parseDocument } from "yaml";
 import type { FieldDefinition, SchemaValue } from "../document.ts";
 
 /** A file in the short form as it is written. It has the shape of `shortForm` in schema/meta-schema.json. */
@@ -119,7 +120,8 @@ export const noDoc = "-";
 
 /** Whether a text is in the short form, also if its YAML has errors. */
 export function isShortText(text: string): boolean {
-  return /^\ufeff?["']?service["']?[ \t]*:/m.test(text) && !/^["']?protocol["']?[ \t]*:/m.test(text);
+  const document = parseDocument(text, { uniqueKeys: false });
+  return document.has("service") && !document.has("protocol");
 }
 
 export function listOf<Item>(value: Item | readonly Item[] | undefined): readonly Item[] {

@@ -37,12 +37,7 @@ function withKey(text: string, { at, key }: Choice, value: string): string | und
   }
   if (text[start] !== "{") {
     const margin = " ".repeat(start - text.lastIndexOf("\n", start) - 1);
-    return inStyleOf(
-      text,
-      replace(start, start, `${entry}\n${margin}`)
-        .replaceAll("\r\n", "\n")
-        .replace(/^\ufeff/, ""),
-    );
+    return inStyleOf(text, replace(start, start, `${entry}\n${margin}`).replaceAll("\r\n", "\n"));
   }
   // If the braces span several lines, the last entry may be followed by a comment, so insert at the start.
   const inner = text.slice(start + 1, end - 1);

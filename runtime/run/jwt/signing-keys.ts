@@ -21,7 +21,7 @@ export interface SigningKey {
  * text.
  */
 export function parseSigningKeys(bytes: Uint8Array, what: string): readonly SigningKey[] {
-  const text = keyFileText(bytes).trim();
+  const text = keyFileText(bytes, what).trim();
   const jwks = text.startsWith("{") ? jwksOfJson(text, what) : jwksOfPem(text, what);
   if (jwks.some(({ d, k }) => d !== undefined || k !== undefined)) throw secretIn(what);
   return jwks.flatMap((jwk) => signingKeyOf(jwk) ?? []);

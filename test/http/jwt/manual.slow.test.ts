@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import type { SettingValues } from "hawser/run";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { settingNames, settingOf } from "../../../runtime/run/setting-table.ts";
-import { cleaned, shellProblem } from "../../../runtime/run/variables.ts";
+import { shellProblem } from "../../../runtime/run/variables.ts";
 import { api } from "../../../templates/typescript/src/generated/http.ts";
 import { warehouse } from "../../../templates/typescript/src/warehouse.ts";
 import { newDirectory } from "../../support/directories.ts";
@@ -17,14 +17,14 @@ const issuersPage = readFileSync(join(root, "docs/services/jwt-issuers.md"), "ut
 const signer = new Signer("one");
 
 const recipes = new Map(
-  [...page.matchAll(/^## (\w+)\n\n```sh\n(.*?)\n```/gms)].map(([, name = "", block = ""]) => [name, block]),
+  [...page.matchAll(/^## (\w+)\n\n```ini\n(.*?)\n```/gms)].map(([, name = "", block = ""]) => [name, block]),
 );
 
 function settingsOf(recipe: string): SettingValues {
   const entries = recipe.split("\n").map((line) => {
     const [, variable, value = ""] = /^(\w+)=(.*)$/.exec(line) ?? [];
-    expect(shellProblem(cleaned(value))).toBeUndefined();
-    return [settingNames.find((name) => settingOf(name).variable === variable), cleaned(value)];
+    expect(shellProblem(value)).toBeUndefined();
+    return [settingNames.find((name) => settingOf(name).variable === variable), value];
   });
   return Object.fromEntries(entries);
 }

@@ -144,7 +144,6 @@ ${section(...both)}`;
     ["with no line indented", czmq.replaceAll(/^ +/gm, "")],
     ["with a byte-order mark before the section", `\ufeff${section(...both)}`],
     ["as PowerShell redirects them, in UTF-16", Buffer.from(`\ufeff${czmq}`, "utf16le")],
-    ["in UTF-16 without a mark", Buffer.from(section(...both), "utf16le")],
     ["in UTF-16 of the other byte order", Buffer.from(`\ufeff${czmq}`, "utf16le").swap16()],
     ["with the line ends of old Macs", czmq.replaceAll("\n", "\r")],
     ["with other sections behind", `${section(...both)}metadata\n    secret-key = "no"\n`],
@@ -154,6 +153,7 @@ ${section(...both)}`;
   });
 
   test.each([
+    ["UTF-16 without a mark", Buffer.from(section(...both), "utf16le"), "holds no secret key"],
     ["nothing", "", 'holds no secret key: below the line "curve" it must have a line secret-key = "KEY"'],
     ["a key and nothing else", `${keys.secretKey}\n`, 'it must have a line secret-key = "KEY"'],
     ["no secret key", publicCertificate(keys), "holds no secret key: name the .key file"],

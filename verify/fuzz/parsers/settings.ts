@@ -9,11 +9,11 @@ const variableName: Parser<typeof variables> = {
   module: "runtime/run/variables.ts",
   seeds: ["\uFEFF# users\nexport HTTP_USERS", "HAWSER_MUST_EXISTS_FILE", "DATA: x\nPORT"],
   dictionary: ["\n", "set ", "_FILE", "ETCD", "\uFFFD"],
-  run({ variablesOf, settingNear }, input) {
-    for (const [name, value] of variablesOf({ [Buffer.from(input).toString()]: "value" })) {
-      assert.deepEqual([name.trim(), value], [name, "value"]);
-      settingNear(name);
-    }
+  run({ checkVariableNames, settingNear }, input) {
+    const name = Buffer.from(input).toString();
+    checkVariableNames({ [name]: "value" });
+    assert.doesNotMatch(name, /\sHTTP_USERS$/);
+    settingNear(name);
   },
   isRefusal: ({ name }) => name === "InvalidArgumentError",
 };
