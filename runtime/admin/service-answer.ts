@@ -7,12 +7,13 @@ import { limits } from "./limits.ts";
  */
 export function serviceAnswer({ work, failedAttempts, nextDeadlineUnixMs, ...counts }: ServiceStatus): ServiceAnswer {
   const largest = work.toSorted((one, other) => sizeOf(other) - sizeOf(one)).slice(0, limits.adminWorkRowsMax);
+  const { queuedJobs = 0, waitingJobs = 0 } = counts.systemTables ?? {};
   return {
     ...counts,
     nextDeadlineUnixMs: nextDeadlineUnixMs ?? null,
     work: largest.sort((one, other) => (one.capability < other.capability ? -1 : 1)).map(shortened),
     workKinds: work.length,
-    workUnfinished: work.reduce((sum, row) => sum + sizeOf(row), counts.systemTables?.queuedJobs ?? 0),
+    workUnfinished: work.reduce((sum, row) => sum + sizeOf(row), queuedJobs + waitingJobs),
     failedAttempts: failedAttempts.map((row) => shortened(counts.systemTables ? { ...row, problem: "" } : row)),
   };
 }

@@ -81,7 +81,7 @@ export const serviceMetrics = {
   "hawser.server.timers": {
     kind: "gauge",
     unit: "{timer}",
-    description: "Timers that have not fired.",
+    description: "Timers that have not fired. For a service, these are the ones that hawser timers lists.",
     attributes: {},
   },
   "hawser.server.deadlines.overdue": {

@@ -42,6 +42,19 @@ export class NamedHeap<Name, Item extends HeapItem<Name>> {
     return this.heap.slice();
   }
 
+  /** The first items in their order, up to `countMax`. It takes them from a copy, so the heap does not change. */
+  firstItems(countMax: number): readonly Item[] {
+    const heap = this.heap.slice();
+    const rules = { isBefore: this.#rules.isBefore, setPosition() {} };
+    const items: Item[] = [];
+    while (items.length < countMax && heap.length > 0) {
+      items.push(heap[0] as Item);
+      const last = heap.pop() as Item;
+      if (heap.length > 0) sift(heap, last, 0, rules);
+    }
+    return items;
+  }
+
   /** Adds an item. If it replaces an item with the same name, returns the old item. */
   set(item: Item): Item | undefined {
     const replaced = this.#byName.get(item.name);

@@ -8,9 +8,15 @@ export class TimerTable {
   readonly #timers = new Schedule<string>();
   #bytes = 0;
   #heapBytes = 0;
+  #keyedCount = 0;
 
   get size(): number {
     return this.#timers.size;
+  }
+
+  /** Number of timers that `isKeyedTimer` accepts. */
+  get keyedCount(): number {
+    return this.#keyedCount;
   }
 
   /** The memory of the timers, as `limits.timersBytesMax` counts it. */
@@ -55,17 +61,34 @@ export class TimerTable {
     return recordsOf(this.#timers.items());
   }
 
+  /** The records of the timers that fire next, in that order. */
+  next(countMax: number): Iterable<SnapshotRecord> {
+    return recordsOf(this.#timers.firstItems(countMax));
+  }
+
   clear(): void {
     this.#timers.clear();
     this.#bytes = 0;
     this.#heapBytes = 0;
+    this.#keyedCount = 0;
   }
 
   #count(name: string, sign: 1 | -1): void {
     this.#bytes += sign * timerBytes(name);
     this.#heapBytes += sign * (TIMER_HEAP_BYTES + textHeapBytes(name));
+    if (isKeyedTimer(name)) this.#keyedCount += sign;
   }
 }
+
+/**
+ * Whether a timer of `service()` is one of its schema. The stored names of those are JSON arrays with the key. hawser
+ * gives other names to the timers that it sets itself, for retries, migrations and the expiry of handled jobs.
+ */
+export function isKeyedTimer(name: string): boolean {
+  return name.startsWith(KEYED_TIMER);
+}
+
+export const KEYED_TIMER = "[";
 
 /** The size that a timer counts for against `limits.timersBytesMax`. */
 export function timerBytes(name: string): number {

@@ -11,6 +11,7 @@ import { type CallMeasurements, CallMeter, type HandlerMeasurements } from "./ca
 
 /** The timers, jobs, idempotency keys and watches of a service, as one member sees them now. */
 export interface ServiceStatus extends WatchLoad {
+  /** Number of timers. For `service()` these are the ones that `hawser timers` lists, without hawser's internal timers. */
   readonly timers: number;
   /** The memory of the timers, as `limits.timersBytesMax` counts it. */
   readonly timerBytes: number;
@@ -109,19 +110,18 @@ export class ServiceMonitor {
     return { ...figures, ...watches, ...own, ...this.#ofService() };
   }
 
-  #ofService(): Pick<
-    ServiceStatus,
-    "tableSizes" | "handlers" | "otherHandlers" | "refusalsByRule" | "systemTables" | "isMigrationStalled"
-  > {
+  #ofService(): Partial<ServiceStatus> {
     const service = migratorOf(this.#machine);
     if (service === undefined) return {};
     const { system, guard } = service;
     const tables = service.inspect(this.#replicated.scheduled).tables();
+    const systemTables = system?.figures;
     return {
+      timers: this.#replicated.keyedTimerCount + (systemTables?.otherTimers ?? 0),
       tableSizes: tables.map(({ name, rows, bytes }) => ({ name, rows, bytes })),
       ...(this.#calls && { handlers: this.#calls.ofRequests, otherHandlers: this.#calls.ofOthers }),
       ...(guard?.refusals && { refusalsByRule: Object.fromEntries(guard.refusals) }),
-      ...(system && { systemTables: system.figures, isMigrationStalled: system.stall !== undefined }),
+      ...(system && { systemTables, isMigrationStalled: system.stall !== undefined }),
     };
   }
 }

@@ -5,12 +5,14 @@ import type {
   ExportedRow,
   Inspection,
   JobSummary,
+  Overview,
   RowSelection,
   ScheduledState,
   StateJson,
   TableSummary,
   TimerSummary,
 } from "../../protocol/replicated/system-port.ts";
+import { isKeyedTimer } from "../../protocol/replicated/timer-table.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { saysLockedTable } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { withRepeatedKeys } from "../../wire/stored-rules.ts";
@@ -19,7 +21,7 @@ import { existsIn } from "../definition.ts";
 import type { ServiceMessages } from "../messages/service-messages.ts";
 import { NEVER } from "../system/failures.ts";
 import { jobTimer } from "../system/system-jobs.ts";
-import type { SystemTables } from "../system/system-tables.ts";
+import type { SystemRow, SystemTables } from "../system/system-tables.ts";
 import { timerStateOf } from "../system/system-timers.ts";
 import type { Database } from "../tables/database.ts";
 import { bytesOf, type RowText } from "../tables/row-text.ts";
@@ -92,12 +94,24 @@ export class ServiceInspection implements Inspection {
     const copy = this.#database.copy();
     const tables = copy.system;
     const jobs = this.#jobs(tables, onlyFailed ? undefined : this.#scheduled.work());
-    return releasing(copy, tables === undefined ? jobs : withKeys(jobs, tables));
+    return releasing(copy, withKeys(jobs, tables));
   }
 
   timers({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<TimerSummary> {
     const copy = this.#database.copy();
     return releasing(copy, this.#timers(copy.system, onlyFailed ? undefined : this.#scheduled.timers()));
+  }
+
+  overview(countMax: number): Overview {
+    const tables = this.#database.system;
+    const first = <Item>(items: Generator<Item>) => items.take(countMax).toArray();
+    return {
+      failedJobs: first(tables.failedJobs.all()).map((row) => this.#failedJob(tables, row)),
+      handledJobs: first(tables.handledJobs.all({ reverse: true })).map((row) => this.#handledJob(row)),
+      unfinishedJobs: first(this.#unfinishedJobs(tables, this.#scheduled.work(countMax), OVERVIEW_READS_MAX)),
+      failedTimers: first(tables.failedTimers.all()).map((row) => this.#failedTimer(tables, row)),
+      pendingTimers: first(this.#pendingTimers(tables, this.#scheduled.timers(OVERVIEW_READS_MAX), OVERVIEW_READS_MAX)),
+    };
   }
 
   json(): StateJson {
@@ -116,30 +130,36 @@ export class ServiceInspection implements Inspection {
   }
 
   *#jobs(tables: SystemTables, records: Iterable<SnapshotRecord> | undefined): Generator<JobSummary> {
-    const pieceOf = (frame: Uint8Array) => this.#messageIn("work", frame);
-    const lineOf = (workId: number) => tables.heads.firstInIndex(workId)?.line;
-    const outcomeOf = (end: JobEnd) =>
-      end.type === "Done" ? { result: this.#messageIn("workResult", end.result) } : { problem: end.problem };
-    for (const { workId, piece, attempts, end, failedAt, throws } of tables.failedJobs.all()) {
-      const job = { workId, state: "failed", piece: pieceOf(piece), line: lineOf(workId), attempts } as const;
-      const name = jobTimer(workId);
-      const thrown = throws > 0 && {
-        throws,
-        error: tables.problems.get(name)?.text,
-        untilUnixMs: this.#nextTry(name),
-      };
-      const summary = { ...job, failedAtUnixMs: failedAt, ...outcomeOf(end), ...thrown };
-      if (!isRetriedForMigration(tables, name)) yield summary;
-      else if (records !== undefined) yield { ...summary, state: "running", waitsForMigration: true };
+    for (const row of tables.failedJobs.all()) {
+      const job = this.#failedJob(tables, row);
+      if (!isRetriedForMigration(tables, jobTimer(job.workId))) yield job;
+      else if (records !== undefined) yield { ...job, state: "running", waitsForMigration: true };
     }
-    for (const { workId, piece, attempts, problem, failedAt } of tables.handledJobs.all())
-      yield { workId, state: "handled", piece: pieceOf(piece), attempts, failedAtUnixMs: failedAt, problem };
-    if (records === undefined) return;
-    for (const { event } of tables.waiting.all()) {
+    for (const row of tables.handledJobs.all()) yield this.#handledJob(row);
+    if (records !== undefined) yield* this.#unfinishedJobs(tables, records, Number.POSITIVE_INFINITY);
+  }
+
+  #failedJob(tables: SystemTables, row: SystemRow<"FailedJob">): JobSummary {
+    const { workId, attempts, end, failedAt, throws } = row;
+    const piece = this.#messageIn("work", row.piece);
+    const job = { workId, state: "failed", piece, line: lineOf(tables, workId), attempts } as const;
+    const name = jobTimer(workId);
+    const thrown = throws > 0 && { throws, error: tables.problems.get(name)?.text, untilUnixMs: this.#nextTry(name) };
+    return { ...job, failedAtUnixMs: failedAt, ...this.#outcomeOf(end), ...thrown };
+  }
+
+  #handledJob({ workId, piece: frame, attempts, problem, failedAt }: SystemRow<"HandledJob">): JobSummary {
+    const piece = this.#messageIn("work", frame);
+    return { workId, state: "handled", piece, attempts, failedAtUnixMs: failedAt, problem };
+  }
+
+  *#unfinishedJobs(tables: SystemTables, records: Iterable<SnapshotRecord>, eventsMax: number): Generator<JobSummary> {
+    const pieceOf = (frame: Uint8Array) => this.#messageIn("work", frame);
+    for (const { event } of tables.waiting.all().take(eventsMax)) {
       if (event.type !== "Job") continue;
       const { workId, piece, attempts, end } = event;
-      const job = { workId, state: "running", piece: pieceOf(piece), line: lineOf(workId), attempts } as const;
-      yield { ...job, ...outcomeOf(end), waitsForMigration: true };
+      const job = { workId, state: "running", piece: pieceOf(piece), line: lineOf(tables, workId), attempts } as const;
+      yield { ...job, ...this.#outcomeOf(end), waitsForMigration: true };
     }
     for (const record of records) {
       if (record.type !== "Work") continue;
@@ -148,7 +168,7 @@ export class ServiceInspection implements Inspection {
         workId,
         state: JOB_STATES[stage],
         piece: pieceOf(payload),
-        line: lineOf(workId),
+        line: lineOf(tables, workId),
         attempts: begun,
         untilUnixMs: until,
       };
@@ -157,30 +177,40 @@ export class ServiceInspection implements Inspection {
       yield { workId, state: "queued", piece: pieceOf(piece), line, attempts: 0 };
   }
 
+  #outcomeOf(end: JobEnd): Pick<JobSummary, "result" | "problem"> {
+    return end.type === "Done" ? { result: this.#messageIn("workResult", end.result) } : { problem: end.problem };
+  }
+
   *#timers(tables: SystemTables, records: Iterable<SnapshotRecord> | undefined): Generator<TimerSummary> {
-    for (const { name, failedAt, dueAt, events } of tables.failedTimers.all()) {
-      const tries = {
-        failedAtUnixMs: failedAt,
-        retryAtUnixMs: this.#nextTry(name),
-        error: tables.problems.get(name)?.text,
-      };
-      const subject = this.#subjectOf(name, events);
-      const summary = { name, ...subject, state: "failed", ...timerStateOf(tables, name, dueAt), ...tries } as const;
-      if (!isRetriedForMigration(tables, name)) yield summary;
-      else if (records !== undefined) yield { ...summary, ...WAITS };
+    for (const row of tables.failedTimers.all()) {
+      const timer = this.#failedTimer(tables, row);
+      if (!isRetriedForMigration(tables, timer.name)) yield timer;
+      else if (records !== undefined) yield { ...timer, ...WAITS };
     }
-    if (records === undefined) return;
-    for (const { name, event } of tables.waiting.all()) {
+    if (records !== undefined) yield* this.#pendingTimers(tables, records, Number.POSITIVE_INFINITY);
+  }
+
+  #failedTimer(tables: SystemTables, { name, failedAt, dueAt, events }: SystemRow<"FailedTimer">): TimerSummary {
+    const tries = {
+      failedAtUnixMs: failedAt,
+      retryAtUnixMs: this.#nextTry(name),
+      error: tables.problems.get(name)?.text,
+    };
+    return { name, ...this.#subjectOf(name, events), state: "failed", ...timerStateOf(tables, name, dueAt), ...tries };
+  }
+
+  *#pendingTimers(tables: SystemTables, records: Iterable<SnapshotRecord>, eventsMax: number): Generator<TimerSummary> {
+    for (const { name, event } of tables.waiting.all().take(eventsMax)) {
       if (event.type === "Session") {
         const subject = this.#subjectOf(name, { ...event, isNew: event.endReason === undefined });
         yield { name, ...subject, ...WAITS, dueAtUnixMs: undefined };
-      } else if (event.type === "Timer" && name.startsWith("[")) {
+      } else if (event.type === "Timer" && isKeyedTimer(name)) {
         const { throws, ...state } = timerStateOf(tables, name, event.dueAt);
         if (throws === 0) yield { name, ...this.#subjectOf(name), ...WAITS, ...state };
       }
     }
     for (const record of records) {
-      if (record.type !== "Timer" || !record.name.startsWith("[")) continue;
+      if (record.type !== "Timer" || !isKeyedTimer(record.name)) continue;
       const { throws, ...state } = timerStateOf(tables, record.name, record.at);
       if (throws === 0) yield { name: record.name, ...this.#subjectOf(record.name), state: "waiting", ...state };
     }
@@ -211,6 +241,10 @@ function isRetriedForMigration(tables: SystemTables, name: string): boolean {
   return migration !== undefined && !migration.isOrdered && saysLockedTable(tables.problems.get(name)?.text ?? "");
 }
 
+function lineOf({ heads }: SystemTables, workId: number): string | undefined {
+  return heads.firstInIndex(workId)?.line;
+}
+
 function selected({ definition, rows, indexes }: StoredTable, { index, ...range }: RowSelection): Iterable<RowText> {
   const order = index === undefined ? rows : indexes.get(index);
   if (order === undefined) throw unknownName(`${definition.name} has no index`, index, [...indexes.keys()]);
@@ -222,6 +256,9 @@ function selected({ definition, rows, indexes }: StoredTable, { index, ...range 
 function* mapped<Item, Result>(items: Iterable<Item>, map: (item: Item) => Result): Generator<Result> {
   for (const item of items) yield map(item);
 }
+
+/** An overview skips the retries of failures, and waiting events of the other kind. It stops looking after this many. */
+const OVERVIEW_READS_MAX = 1_000;
 
 const WAITS = { state: "waiting", waitsForMigration: true } as const;
 

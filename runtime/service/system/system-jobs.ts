@@ -19,7 +19,7 @@ import type { Transactor } from "../transactions/transactor.ts";
 import { type Failures, Rejection, sessionInfoOf } from "./failures.ts";
 import { checkFailures, checkQueued } from "./job-quotas.ts";
 import { OrderedQueues } from "./ordered-queues.ts";
-import type { SystemRow, SystemTables } from "./system-tables.ts";
+import { JOB_TIMER, type SystemRow, type SystemTables } from "./system-tables.ts";
 
 type EndedJob = SystemRow<"FailedJob">;
 
@@ -362,7 +362,6 @@ function withAttempt(policy: Policy, attempts: number): Policy {
   return { ...policy, attemptsMax: Math.max(policy.attemptsMax, attempts + 1) };
 }
 
-const JOB_TIMER = "job ";
 const HANDLED_TIMER = "handled jobs";
 const HANDLED_MAX = 1_000;
 const HANDLED_BYTES_MAX = 16 * 2 ** 20;
