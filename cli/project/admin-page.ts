@@ -2,6 +2,9 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { build, transform } from "esbuild";
+import { series } from "../../runtime/admin/series.ts";
+import { processMetrics, serverMetrics } from "../../runtime/telemetry/server-metrics.ts";
+import { serviceMetrics } from "../../runtime/telemetry/service-metrics.ts";
 import { runbookRows } from "./runbook-rows.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -41,7 +44,10 @@ async function scriptOf(entryPoint: string): Promise<string> {
     entryPoints: [entryPoint],
     absWorkingDir: root,
     bundle: true,
-    define: { RUNBOOK_ROWS: JSON.stringify(runbookRows().map(({ symptom, ...shown }) => shown)) },
+    define: {
+      RUNBOOK_ROWS: JSON.stringify(runbookRows().map(({ symptom, ...shown }) => shown)),
+      SERIES_MEANINGS: JSON.stringify(seriesMeanings()),
+    },
     minify: true,
     charset: "utf8",
     format: "esm",
@@ -53,6 +59,16 @@ async function scriptOf(entryPoint: string): Promise<string> {
   const script = outputFiles[0]?.text.trim() ?? "";
   if (script === "" || script.includes("</script")) throw new Error("the script of the page cannot stand in a page");
   return script;
+}
+
+/** The descriptions of the metrics behind each line of the charts. */
+function seriesMeanings(): Readonly<Record<string, readonly string[]>> {
+  const metrics = new Map(Object.entries({ ...serverMetrics, ...serviceMetrics, ...processMetrics }));
+  const meanings = Object.entries(series).map(([id, { of }]) => {
+    const names = typeof of === "string" ? [of] : [of].flat().map(({ name }) => name);
+    return [id, names.map((name) => metrics.get(name)?.description ?? "")];
+  });
+  return Object.fromEntries(meanings);
 }
 
 function hashOf(text: string): string {

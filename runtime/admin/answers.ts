@@ -40,6 +40,8 @@ export interface MemberStatus {
   readonly committedIndex: number | null;
   /** Number of the cluster's sessions, as far as this member has applied the log. */
   readonly sessionCount: number;
+  /** @internal Present while the member loads its state. */
+  readonly loading?: object;
   /** @internal Left out if the rows and keys are in memory. */
   readonly stateOnDisk?: { readonly directory: string; readonly bytes: number };
 }
@@ -66,7 +68,9 @@ export interface ServiceAnswer {
   readonly otherHandlers?: readonly HandlerRow[] | undefined;
   /** @internal */
   readonly systemTables?:
-    | Readonly<Record<"failedTimers" | "failedJobs" | "lines" | "queuedJobs" | "repeatingTimers", number>>
+    | Readonly<
+        Record<"failedTimers" | "failedJobs" | "handledJobs" | "lines" | "queuedJobs" | "repeatingTimers", number>
+      >
     | undefined;
   /** @internal */
   readonly isMigrationStalled?: boolean | undefined;
@@ -98,30 +102,49 @@ export interface RowsAnswer {
   readonly hasMore: boolean;
 }
 
-/** What the page reads of a job of `/api/jobs?failed`. */
-export interface FailedJob {
+/** The answer of `/api/overview`. */
+export interface OverviewAnswer {
+  readonly failedJobs: ListStart<JobRow>;
+  readonly handledJobs: ListStart<JobRow>;
+  readonly unfinishedJobs: ListStart<JobRow>;
+  readonly failedTimers: ListStart<TimerRow>;
+  readonly pendingTimers: ListStart<TimerRow>;
+}
+
+/** The first items of a list, and the number of all. */
+export interface ListStart<Item> {
+  readonly items: readonly Item[];
+  readonly count: number;
+}
+
+/** What the page reads of a job. */
+export interface JobRow {
   readonly workId: number;
-  readonly state: "failed" | "handled";
+  readonly state: "queued" | "delayed" | "waiting" | "running" | "failed" | "handled";
   readonly piece: { readonly type: string } | null;
   readonly line?: string;
   readonly attempts: number;
-  readonly failedAtUnixMs: number;
+  readonly failedAtUnixMs?: number;
   readonly untilUnixMs?: number;
   readonly problem?: string;
   readonly result?: object;
   readonly throws?: number;
   readonly error?: string;
+  readonly waitsForMigration?: boolean;
 }
 
-/** What the page reads of a timer of `/api/timers?failed`. */
-export interface FailedTimer {
+/** What the page reads of a timer. */
+export interface TimerRow {
   readonly name: string;
   readonly kind: string;
   readonly key?: unknown;
-  readonly failedAtUnixMs: number;
+  readonly dueAtUnixMs?: number;
+  readonly repeats?: { readonly everyMs: number } | { readonly cron: string; readonly zone?: string };
+  readonly failedAtUnixMs?: number;
   readonly retryAtUnixMs?: number;
-  readonly throws: number;
+  readonly throws?: number;
   readonly error?: string;
+  readonly waitsForMigration?: boolean;
 }
 
 /** The unfinished jobs of one job type. */

@@ -187,6 +187,7 @@ function unauthorized(name: "token" | "operator's token", { headers }: IncomingM
 }
 
 const SET_TOKEN = "set HAWSER_ADMIN_TOKEN, or the option token of startAdminEndpoint";
-const CLOSED = "the paths for operators are disabled, because the server has no operatorToken";
+const CLOSED =
+  "the paths for operators are disabled, because the server has no operatorToken: start it with HAWSER_OPERATOR_TOKEN";
 const READING: readonly string[] = ["GET", "HEAD"];
 const METHODS: Readonly<Record<string, string>> = { Allow: "GET, HEAD" };

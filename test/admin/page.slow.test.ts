@@ -66,7 +66,7 @@ describeWithBrowser("the page", () => {
     await page.getByText("The last attempt at a job has failed.").waitFor();
     expect(await page.locator(".failures li").allTextContents()).toEqual([
       expect.stringMatching(/job \d+ · attempt 2, the last.*<b>down<\/b>$/),
-      expect.stringMatching(/job \d+ · attempt 1, will be retried.*<b>down<\/b>$/),
+      expect.stringMatching(/job \d+ · attempt 1, not the last.*<b>down<\/b>$/),
     ]);
     expect(await page.locator("#service .facts > div").allTextContents()).toEqual([
       "Timers1",

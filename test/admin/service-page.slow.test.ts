@@ -63,7 +63,7 @@ describeWithBrowser("the page of a service", () => {
     await page.getByRole("row", { name: "Read 0 0 0 – – 0 0" }).waitFor();
     await page.getByText("Ordered queues: 1 · Queued jobs: 1 · Repeating timers: 0").waitFor();
     expect(await page.locator("#service .facts > div").allTextContents()).toEqual(
-      expect.arrayContaining(["Unfinished jobs1", "Failed jobs1 now"]),
+      expect.arrayContaining(["Unfinished jobs1", "Failed jobs1", "Timers1", "Failed timers1"]),
     );
     await page.getByText("1 job has failed.").waitFor();
     await page.getByText("1 timer has failed.").waitFor();
@@ -140,6 +140,23 @@ describeWithBrowser("the page of a service", () => {
     await shows([10]);
   });
 
+  test("says which fields a search lacks, instead of finding no rows", async () => {
+    const { definition } = await buildService<AnyTypes<"things">>(schemas.short);
+    const handlers = { queries: {}, work: {}, commands: { Run: () => ({ type: "RunResult" }) } };
+    const served = await serve({ operatorToken: token }, { stateMachine: service(definition, handlers) });
+    const changes = Array.from({ length: 25 }, (_, id) => ({ put: { id, at: MS, wait: 30_000 } }));
+    await served.server.order({ type: "ChangeRows", table: "things", changes, onlyNew: false }, "test");
+    const rows = (await unlocked(served)).locator("#rows");
+    await rows.getByRole("combobox", { name: "Search by" }).selectOption("byAt");
+    await rows.getByLabel("id", { exact: true }).fill("7");
+    await rows.getByRole("button", { name: "Search" }).click();
+    await rows.getByText("To search by id, fill in at too").waitFor();
+    expect(await rows.locator("td").count()).toBe(0);
+    await rows.getByLabel("at", { exact: true }).fill(ISO);
+    await rows.getByRole("button", { name: "Search" }).click();
+    await rows.getByText(/^Rows 1–1, as of \d\d:\d\d:\d\d$/).waitFor();
+  });
+
   test("shows the errors of a job and a timer as text, and retries both", async () => {
     const served = await troubled();
     const page = await unlocked(served);
@@ -162,7 +179,7 @@ describeWithBrowser("the page of a service", () => {
     const page = await look(await serve({}, { stateMachine: clubOf(built) }));
     await page.getByLabel("Operator's token").fill(token);
     await page.keyboard.press("Enter");
-    await page.getByRole("alert").getByText("has no operatorToken").waitFor();
+    await page.getByRole("alert").getByText("has no operatorToken: start it with HAWSER_OPERATOR_TOKEN").waitFor();
   });
 
   test.each([

@@ -62,10 +62,12 @@ export class Charts {
     return this.#samples.map(({ values }) => values[index] ?? null);
   }
 
-  /** Adds the samples that arrived since the last call. */
-  add({ series, samples, intervalMs }: SamplesAnswer): void {
-    this.#series = series;
+  /** Adds the samples that arrived since the last call. `null`: the server has no telemetry. */
+  add(answer: SamplesAnswer | null): void {
     this.#isCurrent = true;
+    if (answer === null) return;
+    const { series, samples, intervalMs } = answer;
+    this.#series = series;
     if (samples.length > 0) this.#newestAtMs = performance.now();
     const oldest = (samples.at(-1)?.unixMs ?? Date.now()) - SPAN_MAX_MS - intervalMs;
     const before = this.#samples.length;

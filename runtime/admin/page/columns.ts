@@ -24,9 +24,15 @@ export const COLUMNS: readonly Column[] = [
   {
     title: "State",
     meaning:
-      "connected; detached: the session has no connection, and ends with its lease; ending: the end is on its way into the log; unknown on a follower.",
+      "connected; detached: the session has no connection, and ends with its lease; ending: the end is on its way into the log; unknown on a follower, and while the server does not answer.",
     sort: "state",
     text: ({ state }) => state,
+  },
+  {
+    title: "Owner",
+    meaning: "The session's owner: a public key, or the user of a web page.",
+    sort: "owner",
+    text: ownerText,
   },
   {
     title: "Capabilities",
@@ -79,12 +85,6 @@ export const COLUMNS: readonly Column[] = [
     isNumber: true,
   },
   {
-    title: "Owner",
-    meaning: "The session's owner: a public key, or the user of a web page.",
-    sort: "owner",
-    text: ownerText,
-  },
-  {
     title: "Address",
     meaning: "The address of the client.",
     sort: "address",
@@ -99,8 +99,7 @@ function beginning(whole: string): string {
 /** Formats the owner. A key is shortened like an id, but a user's name is not, because three letters would not identify it. */
 function ownerText({ owner }: SessionRow): string {
   if (owner === null) return "–";
-  if (owner !== "app" && !owner.startsWith("user ")) return beginning(owner);
-  return owner.length <= 20 ? owner : `${owner.slice(0, 19)}…`;
+  return owner === "app" || owner.startsWith("user ") ? owner : beginning(owner);
 }
 
 function ageText({ ageMs }: SessionRow): string {

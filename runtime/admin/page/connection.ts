@@ -9,6 +9,16 @@ export class TokenNeeded extends Error {
   }
 }
 
+/** The server has answered with an error. */
+export class Refusal extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
 /** Sends requests to the server that delivered the page. */
 export class Connection {
   readonly #storageKey: string;
@@ -33,7 +43,7 @@ export class Connection {
     }
   }
 
-  /** Sends a request. Rejects with `TokenNeeded`, and with other errors if there is no valid answer in time. */
+  /** Sends a request. Rejects with `TokenNeeded` or `Refusal`, and with another error if the server gives no answer. */
   get<Answer>(path: string): Promise<Answer> {
     return this.#request(path, {});
   }
@@ -44,20 +54,19 @@ export class Connection {
   }
 
   async #request<Answer>(path: string, request: RequestInit): Promise<Answer> {
-    const headers: Record<string, string> = this.#token === undefined ? {} : { Authorization: `Bearer ${this.#token}` };
-    const response = await fetch(path, {
-      ...request,
-      headers,
-      cache: "no-store",
-      signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),
-    });
+    const token = this.#token;
+    const headers = token === undefined ? {} : { Authorization: `Bearer ${sendable(token)}` };
+    const signal = AbortSignal.timeout(ANSWER_TIMEOUT_MS);
+    const response = await fetch(path, { ...request, headers, cache: "no-store", signal }).catch(noAnswer);
     if (response.status === 401) {
-      const wasWrong = this.#token !== undefined;
+      // The user may have entered another token meanwhile.
+      if (this.#token !== token) return this.#request(path, request);
       this.forget();
-      throw new TokenNeeded(wasWrong);
+      throw new TokenNeeded(token !== undefined);
     }
-    const answer = await response.json();
-    if (!response.ok) throw new Error(String(answer.error ?? `the server answered ${response.status}`));
+    // An answer that is not JSON is a proxy's, which has not reached the server.
+    const answer = await response.json().catch(noAnswer);
+    if (!response.ok) throw new Refusal(response.status, String(answer.error ?? `status ${response.status}`));
     return answer;
   }
 
@@ -71,6 +80,18 @@ export class Connection {
   }
 }
 
+/**
+ * Makes any text fit into a header, so that the server can say that it is wrong. A valid token stays as it is, and no
+ * other text becomes a valid one, because tokens have no percent sign.
+ */
+function sendable(token: string): string {
+  return encodeURI(token.toWellFormed()).slice(0, TOKEN_LENGTH_MAX);
+}
+
+function noAnswer(cause: unknown): never {
+  throw new Error("the server has not answered", { cause });
+}
+
 function remembered(storageKey: string): string | undefined {
   try {
     return sessionStorage.getItem(storageKey) ?? undefined;
@@ -80,3 +101,5 @@ function remembered(storageKey: string): string | undefined {
 }
 
 const ANSWER_TIMEOUT_MS = 8_000;
+/** Longer than any token, and shorter than the server's limit for headers. */
+const TOKEN_LENGTH_MAX = 1_024;

@@ -41,7 +41,8 @@ export function formatTime(unixMs: number): string {
 
 /** Formats the date and time in the user's time zone. */
 export function formatDate(unixMs: number): string {
-  return DATE.format(unixMs);
+  // A timer may be set for a later time than a `Date` can hold.
+  return Number.isNaN(new Date(unixMs).getTime()) ? `${formatNumber(unixMs)} ms after 1970` : DATE.format(unixMs);
 }
 
 function rest(count: number, unit: string): string {

@@ -1,9 +1,9 @@
 import type { AdminStatus, Readiness } from "../answers.ts";
 import { Charts } from "./charts.ts";
-import { Connection, TokenNeeded } from "./connection.ts";
-import { element, found } from "./element.ts";
+import { Connection, Refusal, TokenNeeded } from "./connection.ts";
+import { element, found, showChanged } from "./element.ts";
 import { formatDuration, formatTime } from "./format.ts";
-import { MemberHead } from "./member-head.ts";
+import { isLoading, MemberHead } from "./member-head.ts";
 import { ProblemList, type Problems } from "./problem-list.ts";
 import { ServiceSection } from "./service-section.ts";
 import { SessionsTable } from "./sessions-table.ts";
@@ -13,6 +13,8 @@ import { offerThemes } from "./theme.ts";
 class Page {
   readonly #connection = new Connection("hawser-token");
   readonly #content = found("content", HTMLDivElement);
+  readonly #loaded = found("loaded", HTMLDivElement);
+  readonly #noCharts = found("no-charts", HTMLParagraphElement);
   readonly #loading = found("loading", HTMLParagraphElement);
   readonly #notice = found("notice", HTMLDivElement);
   readonly #parts = found("parts", HTMLElement);
@@ -30,9 +32,10 @@ class Page {
   #problems: Problems = [];
   #timer: number | undefined;
   #isAsking = false;
-  /** When the server last answered, by this machine's clock; `undefined` while it answers. */
-  #goneSince: number | undefined;
+  /** When the server last gave its status, by this machine's clock. */
   #lastAnswer: number | undefined;
+  /** Since when the page has had no status; `undefined` while it gets one. */
+  #goneSince: number | undefined;
 
   begin(): void {
     offerThemes(found("theme", HTMLFieldSetElement));
@@ -40,6 +43,7 @@ class Page {
       event.preventDefault();
       this.#connection.setToken(this.#token.value.trim());
       this.#token.value = "";
+      this.#tokenProblem.textContent = "";
       void this.#ask();
     });
     // A hidden page sends no requests. The server keeps the samples that the page will need later.
@@ -78,24 +82,23 @@ class Page {
       status = await this.#connection.get<AdminStatus>("/api/status?after=0");
     }
     this.#instanceId = status.instanceId;
-    this.#answered();
+    this.#lastAnswer = Date.now();
+    this.#clearNotice();
     this.#head.show(status);
     this.#service.show(status);
     this.#readiness = status.readiness;
     this.#problems = status.problems ?? [];
-    if (status.samples === null) this.#withoutTelemetry();
-    else this.#charts.add(status.samples);
+    this.#chartsContainer.hidden = status.samples === null;
+    this.#noCharts.hidden = status.samples !== null;
+    this.#charts.add(status.samples);
+    // A member that is loading has only a part of its rows, timers, jobs and sessions, so its counts would be wrong.
+    this.#loaded.hidden = isLoading(status.member);
     this.#loading.hidden = true;
     this.#tokenForm.hidden = true;
     this.#content.hidden = false;
-    this.#parts.hidden = false;
-    await Promise.all([this.#sessions.refresh(), this.#service.refreshFailures()]);
+    this.#parts.hidden = this.#loaded.hidden;
+    await Promise.all([this.#sessions.refresh(), this.#service.refreshOperatorPart()]);
     this.#trouble.show(this.#readiness, this.#sessions.full, this.#problems);
-  }
-
-  #withoutTelemetry(): void {
-    const cure = "start the server and this endpoint with telemetry: prometheus(), of hawser/prometheus.";
-    this.#chartsContainer.replaceChildren(element("p", { class: "notice" }, `There is nothing to draw: ${cure}`));
   }
 
   #askForToken({ wasWrong }: TokenNeeded): void {
@@ -103,31 +106,34 @@ class Page {
     this.#content.hidden = true;
     this.#parts.hidden = true;
     this.#tokenForm.hidden = false;
-    this.#notice.replaceChildren();
+    this.#clearNotice();
     this.#tokenProblem.textContent = wasWrong ? "This is not the token." : "";
     this.#token.focus();
   }
 
-  #answered(): void {
-    this.#lastAnswer = Date.now();
-    if (this.#goneSince === undefined) return;
+  #clearNotice(): void {
     this.#goneSince = undefined;
     this.#content.classList.remove("stale");
-    this.#notice.replaceChildren();
+    showChanged(this.#notice, "", () => []);
   }
 
   #gone(error: unknown): void {
-    if (this.#goneSince !== undefined) return;
-    this.#goneSince = this.#lastAnswer ?? Date.now();
+    this.#goneSince ??= this.#lastAnswer ?? Date.now();
     this.#loading.hidden = true;
     this.#content.classList.add("stale");
     this.#head.gone();
-    const why = error instanceof Error && error.name !== "TypeError" ? ` (${error.message})` : "";
-    // Screen readers skip the seconds, because they change all the time.
-    const elapsed = element("span", { id: "elapsed", "aria-hidden": "true" });
-    const since = `The server has not answered since ${formatTime(this.#goneSince)}`;
-    const rest = `${why}. The page shows the data from that time, and keeps retrying.`;
-    this.#notice.replaceChildren(element("p", { class: "notice bad" }, since, elapsed, rest));
+    this.#sessions.gone();
+    const since = `since ${formatTime(this.#goneSince)}`;
+    const [what, why] =
+      error instanceof Refusal
+        ? [`The server has refused to give its status ${since}`, `: ${error.message}`]
+        : [`The server has not answered ${since}`, ""];
+    const rest = this.#content.hidden ? "keeps retrying" : "shows the data from that time, and keeps retrying";
+    showChanged(this.#notice, [what, why, rest], () => {
+      // Screen readers skip the seconds, because they change all the time.
+      const elapsed = element("span", { id: "elapsed", "aria-hidden": "true" });
+      return [element("p", { class: "notice bad" }, what, elapsed, `${why}. The page ${rest}.`)];
+    });
     this.#showElapsed();
   }
 

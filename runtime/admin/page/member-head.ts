@@ -35,7 +35,7 @@ export class MemberHead {
     this.#set("Term", term === null ? "–" : WHOLE.format(term));
     this.#set("Applied", WHOLE.format(appliedIndex));
     this.#set("Committed", committedIndex === null ? "–" : WHOLE.format(committedIndex));
-    this.#set("Sessions", formatNumber(sessionCount));
+    this.#set("Sessions", isLoading(member) ? "–" : formatNumber(sessionCount));
     const since = `started ${formatDate(startedAtUnixMs)}, ${formatDuration(nowUnixMs - startedAtUnixMs)} ago`;
     setText(this.#about, `hawser ${hawserVersion}, clients at ${member.address}, this endpoint ${since}`);
     document.title = `${memberId}, ${role} · hawser`;
@@ -58,7 +58,13 @@ export class MemberHead {
   }
 }
 
-function roleText({ role, leader }: AdminStatus["member"]): string {
+export function isLoading({ phase, loading }: AdminStatus["member"]): boolean {
+  return phase === "starting" || loading !== undefined;
+}
+
+function roleText(member: AdminStatus["member"]): string {
+  if (isLoading(member)) return "This member is loading its state. The page shows the rest once it has finished.";
+  const { role, leader } = member;
   if (role === "leader" || leader === null) return "";
   return `This member follows ${leader}. Only ${leader} knows the connections, leases and pending requests: open the page of ${leader}.`;
 }

@@ -1,78 +1,73 @@
-import type { ServiceAnswer, TableRow } from "../answers.ts";
-import { Connection, TokenNeeded } from "./connection.ts";
+import type { TableRow } from "../answers.ts";
+import { Connection, Refusal, TokenNeeded } from "./connection.ts";
 import { element, setText } from "./element.ts";
+import { JobsAndTimers } from "./jobs-and-timers.ts";
 import { RowBrowser } from "./row-browser.ts";
-import { StoredFailures } from "./stored-failures.ts";
 
-/**
- * Asks for the operator's token, and then shows the parts that contain users' data: the rows, and the failures with
- * their errors.
- */
+/** Asks for the operator's token, and then shows the parts that contain users' data: the jobs, timers and rows. */
 export class OperatorPart {
-  readonly element: HTMLElement = element("div", { class: "operator" });
+  readonly element: HTMLElement;
   readonly #connection = new Connection("hawser-operator-token");
-  readonly #keepsFailures: boolean;
   readonly #token = element("input", { type: "password", autocomplete: "off", spellcheck: "false", required: true });
   readonly #problem = element("p", { class: "error", role: "alert" });
   readonly #form: HTMLElement;
-  #failures: StoredFailures | undefined;
-  #isOpen = false;
+  readonly #content = element("div");
+  #lists: JobsAndTimers | undefined;
 
-  constructor({ systemTables }: ServiceAnswer) {
-    this.#keepsFailures = systemTables !== undefined;
+  constructor() {
     const onsubmit = (event: Event) => {
       event.preventDefault();
       this.#connection.setToken(this.#token.value.trim());
       this.#token.value = "";
-      void this.#open();
+      void this.refresh();
     };
     this.#form = element(
       "form",
-      { class: "controls", onsubmit },
-      element("label", { class: "wide" }, "Operator's token", this.#token),
-      element("button", { type: "submit" }, this.#keepsFailures ? "Show rows and errors" : "Show rows"),
+      { class: "controls", onsubmit, hidden: this.#connection.hasToken },
+      element("label", { class: "wide" }, "Operator's token (HAWSER_OPERATOR_TOKEN)", this.#token),
+      element("button", { type: "submit" }, "Show jobs, timers and rows"),
     );
-    this.element.append(this.#form, this.#problem);
-    if (this.#connection.hasToken) void this.#open();
+    this.element = element("div", { class: "operator" }, this.#form, this.#problem, this.#content);
   }
 
-  /** Requests the failures again. Never rejects. */
+  /** Requests the lists again, if there is a token. The token is kept unless the server refuses it. Never rejects. */
   async refresh(): Promise<void> {
-    const problem = await this.#failures?.refresh().catch(this.#failed);
-    if (this.#isOpen) setText(this.#problem, problem ?? "");
+    if (!this.#connection.hasToken) return;
+    try {
+      if (this.#lists === undefined) await this.#open();
+      await this.#lists?.refresh();
+      setText(this.#problem, "");
+    } catch (error) {
+      const problem = this.#failed(error);
+      if (this.#connection.hasToken) setText(this.#problem, `The jobs and timers could not be loaded: ${problem}.`);
+    }
   }
 
   async #open(): Promise<void> {
-    try {
-      const { tables } = await this.#connection.get<{ tables: TableRow[] }>("/api/tables");
-      const rows = tables.length === 0 ? "" : new RowBrowser(this.#connection, tables, this.#failed).element;
-      const forget = element(
-        "button",
-        { type: "button", onclick: () => this.#close("") },
-        "Forget the operator's token",
-      );
-      this.#failures = this.#keepsFailures ? new StoredFailures(this.#connection, this.#failed) : undefined;
-      this.#isOpen = true;
-      this.element.replaceChildren(this.#problem, this.#failures?.element ?? "", rows, forget);
-      await this.refresh();
-    } catch (error) {
-      this.#close(this.#failed(error));
-    }
+    const { tables } = await this.#connection.get<{ tables: TableRow[] }>("/api/tables");
+    // Another request may have opened or closed this part meanwhile.
+    if (this.#lists !== undefined || !this.#connection.hasToken) return;
+    this.#lists = new JobsAndTimers(this.#connection, this.#failed);
+    const rows = tables.length === 0 ? "" : new RowBrowser(this.#connection, tables, this.#failed).element;
+    const onclick = () => this.#close("");
+    const forget = element("button", { type: "button", class: "forget", onclick }, "Forget the operator's token");
+    this.#form.hidden = true;
+    this.#content.replaceChildren(this.#lists.element, rows, forget);
   }
 
   #close(problem: string): void {
     this.#connection.forget();
-    this.#failures = undefined;
-    this.#isOpen = false;
-    if (!this.#form.isConnected) this.element.replaceChildren(this.#form, this.#problem);
+    this.#lists = undefined;
+    this.#form.hidden = false;
+    this.#content.replaceChildren();
     setText(this.#problem, problem);
   }
 
+  /** Returns the text of a request's error, and closes this part if the server does not accept the token. */
   readonly #failed = (error: unknown): string => {
-    if (!(error instanceof TokenNeeded)) return error instanceof Error ? error.message : String(error);
-    this.#close(WRONG_TOKEN);
-    return WRONG_TOKEN;
+    const text = error instanceof Error ? error.message : String(error);
+    if (error instanceof TokenNeeded) this.#close("This is not the operator's token.");
+    if (error instanceof Refusal && error.status === 403) this.#close(`No token is accepted: ${text}.`);
+    return text;
   };
 }
-
-const WRONG_TOKEN = "This is not the operator's token.";

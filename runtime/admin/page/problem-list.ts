@@ -1,7 +1,7 @@
 import type { AdminStatus, Readiness } from "../answers.ts";
 import type { SeriesId } from "../series.ts";
 import type { Charts } from "./charts.ts";
-import { element } from "./element.ts";
+import { element, showChanged } from "./element.ts";
 import { formatDuration, formatNumber, formatTime } from "./format.ts";
 import { runbookRow } from "./runbook-row.ts";
 
@@ -12,7 +12,6 @@ export class ProblemList {
   readonly #charts: Charts;
   readonly #showFull: () => void;
   readonly #list: HTMLElement = element("ul", { class: "troubles" });
-  #shown = "";
 
   /** `showFull`: called when the user wants to see the full sessions. */
   constructor(section: HTMLElement, charts: Charts, showFull: () => void) {
@@ -24,20 +23,24 @@ export class ProblemList {
   /** `full`: number of full sessions. */
   show({ reason }: Readiness, full: number, problems: Problems): void {
     const signs = this.#signs();
-    const shown = JSON.stringify([reason, full, problems, signs]);
-    // If the list has not changed, its elements are kept, with the user's focus and selection.
-    if (shown === this.#shown) return;
-    this.#shown = shown;
-    const items = signs.map(({ text, when, row }) =>
-      element("li", {}, `${text} `, element("span", { class: "when" }, when), this.#row(row)),
-    );
     // The readiness gives the reason why the member is not ready.
     const others = problems.filter(({ severity }) => severity !== "unready");
-    const unready = problems.find(({ severity }) => severity === "unready")?.name ?? "unready";
-    items.unshift(...others.map((problem) => element("li", {}, sentenceOf(problem), this.#row(problem.name))));
-    if (full > 0) items.unshift(this.#fullSessions(full));
-    if (reason !== null) items.unshift(element("li", {}, `Not ready: ${reason}.`, this.#row(unready)));
-    this.#list.replaceChildren(...(items.length > 0 ? items : [element("li", { class: "none" }, this.#calm())]));
+    if (reason === null && full === 0 && others.length === 0 && signs.length === 0) {
+      const calm = this.#calm();
+      showChanged(this.#list, calm, () => [element("li", { class: "none" }, calm)]);
+      return;
+    }
+    showChanged(this.#list, [reason, full, problems, signs], () => {
+      const unready = problems.find(({ severity }) => severity === "unready")?.name ?? "unready";
+      return [
+        ...(reason === null ? [] : [element("li", {}, `Not ready: ${reason}.`, this.#row(unready))]),
+        ...(full === 0 ? [] : [this.#fullSessions(full)]),
+        ...others.map((problem) => element("li", {}, sentenceOf(problem), this.#row(problem.name))),
+        ...signs.map(({ text, when, row }) =>
+          element("li", {}, `${text} `, element("span", { class: "when" }, when), this.#row(row)),
+        ),
+      ];
+    });
   }
 
   #fullSessions(full: number): HTMLLIElement {
@@ -71,7 +74,8 @@ export class ProblemList {
   }
 
   #calm(): string {
-    const { unixMs } = this.#charts;
+    const { unixMs, isCurrent } = this.#charts;
+    if (!isCurrent) return "Unknown: the page has no current status";
     if (unixMs.length === 0) return "Unknown: there are no metrics";
     const spanMs = (unixMs.at(-1) ?? 0) - (unixMs[0] ?? 0);
     // The time is rounded to whole minutes, so that the text does not change too often.

@@ -1,7 +1,7 @@
 import type { RowsAnswer, TableRow } from "../answers.ts";
 import type { Connection } from "./connection.ts";
 import { element, setText } from "./element.ts";
-import { formatNumber } from "./format.ts";
+import { formatNumber, formatTime } from "./format.ts";
 import { valueView } from "./value-view.ts";
 
 /** The rows of one table, a page at a time, in the order of its key or of an index. They change only when the user asks. */
@@ -74,6 +74,11 @@ export class RowBrowser {
     return this.#tables[this.#table.selectedIndex] as TableRow;
   }
 
+  /** The fields of the chosen key or index. */
+  get #fields(): readonly string[] {
+    return this.#chosen.indexes[this.#order.value] ?? this.#chosen.key;
+  }
+
   #tableChosen(): void {
     const indexes = Object.keys(this.#chosen.indexes).map((name) => new Option(`index ${name}`, name));
     this.#order.replaceChildren(new Option("key", ""), ...indexes);
@@ -81,15 +86,24 @@ export class RowBrowser {
   }
 
   #orderChosen(): void {
-    const fields = this.#chosen.indexes[this.#order.value] ?? this.#chosen.key;
     const input = () => element("input", { type: "search", spellcheck: "false", autocomplete: "off" });
-    this.#parts.replaceChildren(...fields.map((name) => element("label", {}, name, input())));
+    this.#parts.replaceChildren(...this.#fields.map((name) => element("label", {}, name, input())));
     this.#find();
   }
 
   #find(): void {
     const parts = Array.from(this.#parts.querySelectorAll("input"), ({ value }) => value);
     while (parts.at(-1) === "") parts.pop();
+    const missing = this.#fields.filter((_, at) => parts[at] === "");
+    if (missing.length > 0) {
+      this.#questions += 1;
+      const last = this.#fields[parts.length - 1];
+      this.#show(
+        [FIRST],
+        `To search by ${last}, fill in ${missing.join(" and ")} too: the rows are sorted in that order.`,
+      );
+      return;
+    }
     this.#search = new URLSearchParams({ table: this.#chosen.name, limit: String(PAGE_ROWS), "iso-times": "" });
     if (this.#order.value !== "") this.#search.set("index", this.#order.value);
     if (parts.length > 0) this.#search.set(this.#match.value, JSON.stringify(parts));
@@ -99,14 +113,19 @@ export class RowBrowser {
   /** Shows the last of these pages. */
   async #turn(pages: readonly Page[]): Promise<void> {
     const question = ++this.#questions;
-    const { after, offset } = pages.at(-1) ?? FIRST;
+    const { after } = pages.at(-1) ?? FIRST;
     const parameters = new URLSearchParams(this.#search);
     if (after !== undefined) {
       parameters.delete("from");
       parameters.set("after", JSON.stringify(after));
     }
     const answer = await this.#connection.get<RowsAnswer>(`/api/rows?${parameters}`).catch(this.#failed);
-    if (question !== this.#questions) return;
+    if (question === this.#questions) this.#show(pages, answer);
+  }
+
+  /** `answer`: the rows of the last of these pages, or why there are none. */
+  #show(pages: readonly Page[], answer: RowsAnswer | string): void {
+    const { offset } = pages.at(-1) ?? FIRST;
     const { rows = [], keys = [], hasMore = false } = typeof answer === "string" ? {} : answer;
     this.#pages = pages;
     this.#following = { after: keys.at(-1), offset: offset + rows.length };
@@ -118,7 +137,7 @@ export class RowBrowser {
     const range =
       rows.length === 0 ? "No rows" : `Rows ${formatNumber(offset + 1)}–${formatNumber(offset + rows.length)}`;
     this.#summary.classList.toggle("error", typeof answer === "string");
-    setText(this.#summary, typeof answer === "string" ? answer : range);
+    setText(this.#summary, typeof answer === "string" ? answer : `${range}, as of ${formatTime(Date.now())}`);
   }
 }
 

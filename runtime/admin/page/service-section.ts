@@ -1,5 +1,5 @@
 import type { AdminStatus, FailureRow, ServiceAnswer, WorkRow } from "../answers.ts";
-import { element, setText, showChanged } from "./element.ts";
+import { element, showChanged } from "./element.ts";
 import { formatDuration, formatNumber, formatTime, formatValue } from "./format.ts";
 import { OperatorPart } from "./operator-part.ts";
 
@@ -8,7 +8,7 @@ import { OperatorPart } from "./operator-part.ts";
  * failed attempts.
  */
 export class ServiceSection {
-  readonly #facts = new Map<string, HTMLElement>();
+  readonly #facts: HTMLElement = element("dl", { class: "facts" });
   readonly #work: HTMLElement = element("div");
   readonly #failures: HTMLElement = element("div");
   readonly #tables: HTMLElement = element("div");
@@ -24,35 +24,28 @@ export class ServiceSection {
   #operator: OperatorPart | undefined;
 
   constructor(section: HTMLElement) {
-    const facts = element("dl", { class: "facts" });
-    for (const name of ["Timers", "Next deadline", "Unfinished jobs", "Failed jobs", "Idempotency keys", "Watches"]) {
-      const value = element("dd", {}, "–");
-      this.#facts.set(name, value);
-      facts.append(element("div", {}, element("dt", {}, name), value));
-    }
-    section.append(element("h2", { id: "service-heading" }, "Service"), facts, this.#details);
+    section.append(element("h2", { id: "service-heading" }, "Service"), this.#facts, this.#details);
   }
 
-  show({ service, nowUnixMs, member }: AdminStatus): void {
+  show(status: AdminStatus): void {
+    const { service, member } = status;
     const { work, workKinds, failedAttempts } = service;
-    this.#set("Timers", formatNumber(service.timers));
-    this.#set("Next deadline", deadlineText(service, nowUnixMs));
-    this.#set("Unfinished jobs", formatNumber(service.workUnfinished));
-    this.#set("Failed jobs", failedText(service));
-    this.#set("Idempotency keys", formatNumber(service.keys));
-    this.#set("Watches", member.role === "leader" ? formatNumber(service.watches) : "–");
+    const facts = Object.entries(factsOf(status));
+    showChanged(this.#facts, facts, () =>
+      facts.map(([name, text]) => element("div", {}, element("dt", {}, name), element("dd", {}, text))),
+    );
     showChanged(this.#work, [work, workKinds], () => workTable(work, workKinds));
     showChanged(this.#failures, failedAttempts, () => failureList(failedAttempts));
     const { tableSizes, systemTables, handlers } = service;
     showChanged(this.#tables, [tableSizes, systemTables, member.stateOnDisk], () => tableList(service, member));
     showChanged(this.#handlers, [handlers], () => handlerTable(service));
     if (tableSizes === undefined || this.#operator !== undefined) return;
-    this.#operator = new OperatorPart(service);
+    this.#operator = new OperatorPart();
     this.#details.after(this.#operator.element);
   }
 
   /** Never rejects. */
-  async refreshFailures(): Promise<void> {
+  async refreshOperatorPart(): Promise<void> {
     await this.#operator?.refresh();
   }
 
@@ -61,18 +54,25 @@ export class ServiceSection {
     this.#operator?.element.remove();
     this.#operator = undefined;
   }
-
-  #set(name: string, text: string): void {
-    const value = this.#facts.get(name);
-    if (value !== undefined) setText(value, text);
-  }
 }
 
-/** Only system tables keep a failed job. Without them there is just the count since the store began. */
-function failedText({ systemTables, workFailed }: ServiceAnswer): string {
-  return systemTables === undefined
-    ? `${formatNumber(workFailed)} so far`
-    : `${formatNumber(systemTables.failedJobs)} now`;
+/**
+ * Only system tables keep failures, so without them there is just the count of failed jobs since the store began. With
+ * them the next deadline may be one of hawser's internal timers, and the operator's lists have the times instead.
+ */
+function factsOf({ service, nowUnixMs, member }: AdminStatus): Readonly<Record<string, string>> {
+  const { systemTables: system } = service;
+  return {
+    Timers: formatNumber(service.timers),
+    ...(system === undefined
+      ? { "Next deadline": deadlineText(service, nowUnixMs) }
+      : { "Failed timers": formatNumber(system.failedTimers) }),
+    "Unfinished jobs": formatNumber(service.workUnfinished),
+    "Failed jobs":
+      system === undefined ? `${formatNumber(service.workFailed)} so far` : formatNumber(system.failedJobs),
+    "Idempotency keys": formatNumber(service.keys),
+    Watches: member.role === "leader" ? formatNumber(service.watches) : "–",
+  };
 }
 
 function deadlineText({ nextDeadlineUnixMs }: ServiceAnswer, nowUnixMs: number): string {
@@ -116,7 +116,7 @@ function handlerTable({ handlers = [], otherHandlers = [] }: ServiceAnswer): rea
     ];
   });
   const heads = ["Name", "Calls", "Refused", "Threw", "Mean", "Longest", "Rows read", "Most in a call"];
-  return figureTable("handlers", "Handlers since this member's start", heads, rows);
+  return figureTable("handlers", "Handler calls in this process, including its replay of the log", heads, rows);
 }
 
 function workTable(work: readonly WorkRow[], kinds: number): readonly HTMLElement[] {
@@ -125,7 +125,7 @@ function workTable(work: readonly WorkRow[], kinds: number): readonly HTMLElemen
     ...[delayed, waiting, running].map(formatNumber),
   ]);
   const part = kinds > work.length ? `: the largest ${work.length} of ${formatNumber(kinds)} job types` : "";
-  return figureTable("work", `Unfinished jobs${part}`, ["Job type", "Delayed", "Waiting", "Running"], rows);
+  return figureTable("work", `Jobs by type${part}`, ["Job type", "Delayed", "Waiting", "Running"], rows);
 }
 
 /** A heading and a table whose first column has names, and whose others have numbers; nothing if there are no rows. */
@@ -156,7 +156,7 @@ function failureList(failures: readonly FailureRow[]): readonly HTMLElement[] {
   if (failures.length === 0) return [];
   const items = failures.map(({ atUnixMs, capability, workId, attempt, isLast, problem }) => {
     const what = `${formatTime(atUnixMs)} · ${capability} ${workId} · attempt ${attempt}`;
-    const end = isLast ? element("strong", {}, "the last") : "will be retried";
+    const end = isLast ? element("strong", {}, "the last") : "not the last";
     return element("li", {}, element("p", { class: "when" }, `${what}, `, end), element("p", {}, problem));
   });
   return [

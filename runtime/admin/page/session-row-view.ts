@@ -8,6 +8,7 @@ export class SessionRowView {
   readonly #row: HTMLTableRowElement = element("tr", { role: "row" });
   readonly #toggle: HTMLButtonElement;
   readonly #cells: readonly ((row: SessionRow) => void)[];
+  #shown: SessionRow | undefined;
   readonly #details: HTMLTableRowElement;
   /** Every detail by its name. Long ones are shown in full, with a button that copies them. */
   readonly #facts: readonly { readonly value: HTMLElement; readonly text: (row: SessionRow) => string }[];
@@ -26,9 +27,16 @@ export class SessionRowView {
   }
 
   show(row: SessionRow): void {
+    this.#shown = row;
     for (const fill of this.#cells) fill(row);
     for (const { value, text } of this.#facts) setText(value, text(row));
     this.#row.classList.toggle("full", row.isFull);
+    this.#row.classList.toggle("owned", row.owner !== null);
+  }
+
+  /** Shows that the page no longer knows the session's state. */
+  gone(): void {
+    if (this.#shown !== undefined) this.show({ ...this.#shown, state: "unknown", leaseLeftMs: null });
   }
 
   #open(isOpen: boolean): void {

@@ -1,6 +1,6 @@
 import type { SessionRow, SessionsAnswer, SortKey } from "../answers.ts";
 import { COLUMNS, type Column } from "./columns.ts";
-import type { Connection } from "./connection.ts";
+import { type Connection, Refusal } from "./connection.ts";
 import { element, setText } from "./element.ts";
 import { explained } from "./explanation.ts";
 import { formatNumber } from "./format.ts";
@@ -94,7 +94,12 @@ export class SessionsTable {
     this.#table.scrollIntoView({ block: "center" });
   }
 
-  /** Requests the present page again. Rejects with the errors of the connection. */
+  /** Shows that the rows are out of date. */
+  gone(): void {
+    for (const view of this.#rows.values()) view.gone();
+  }
+
+  /** Requests the present page again. Rejects with the errors of the connection, except for a refusal, which it shows. */
   async refresh(): Promise<void> {
     this.#questions += 1;
     const question = this.#questions;
@@ -106,8 +111,16 @@ export class SessionsTable {
       offset: String(this.#offset),
       limit: String(this.#pageRows),
     });
-    const answer = await this.#connection.get<SessionsAnswer>(`/api/sessions?${parameters}`);
+    const answer = await this.#connection.get<SessionsAnswer>(`/api/sessions?${parameters}`).catch((error: unknown) => {
+      if (error instanceof Refusal) return error;
+      throw error;
+    });
     if (question !== this.#questions) return;
+    if (answer instanceof Refusal) {
+      this.gone();
+      setText(this.#summary, `The list is out of date: ${answer.message}`);
+      return;
+    }
     if (answer.rows.length === 0 && this.#offset > 0) {
       // The sessions of this page have ended, so the last existing page is shown.
       this.#offset = Math.max(0, Math.floor((answer.matching - 1) / this.#pageRows) * this.#pageRows);
