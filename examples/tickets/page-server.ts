@@ -5,14 +5,21 @@ import { build } from "esbuild";
 
 const folder = join(import.meta.dirname, "page");
 
-/** Bundles the page, and returns the function that serves its files and its button "Kill the server". */
-export async function pageServer(): Promise<RequestListener> {
+/**
+ * Bundles the page, and returns the function that serves its files and its button "Kill the server". `memberUrls`: the
+ * HTTP addresses of a cluster's members, among which the page looks for the leader. A single server needs none.
+ */
+export async function pageServer(memberUrls: readonly string[]): Promise<RequestListener> {
+  const origins = memberUrls.map((url) => new URL(url).origin);
+  const sockets = origins.map((origin) => origin.replace(/^http/, "ws"));
+  const policy = `default-src 'self'; img-src data:; connect-src 'self' ${sockets.join(" ")}`;
   const { outputFiles } = await build({
     entryPoints: [join(folder, "main.ts")],
     bundle: true,
     write: false,
     format: "esm",
     target: "es2022",
+    define: { MEMBER_URLS: JSON.stringify(origins) },
     conditions: process.execArgv.includes("--conditions=hawser-source") ? ["hawser-source"] : [],
   });
   const files = new Map([
@@ -24,7 +31,7 @@ export async function pageServer(): Promise<RequestListener> {
     const [path = ""] = (request.url ?? "").split("?");
     const file = request.method === "GET" ? files.get(path) : undefined;
     if (file !== undefined) {
-      response.writeHead(200, { "content-type": `${file.type}; charset=utf-8`, "content-security-policy": POLICY });
+      response.writeHead(200, { "content-type": `${file.type}; charset=utf-8`, "content-security-policy": policy });
       response.end(file.content);
     } else if (request.method !== "POST" || path !== "/kill") {
       response.writeHead(404).end();
@@ -40,5 +47,3 @@ export async function pageServer(): Promise<RequestListener> {
 function isOwnPage({ headers, socket }: IncomingMessage): boolean {
   return ["127.0.0.1", "localhost"].some((host) => headers.origin === `http://${host}:${socket.localPort}`);
 }
-
-const POLICY = "default-src 'self'; img-src data:";

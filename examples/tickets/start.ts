@@ -2,6 +2,7 @@
  * `npm run tickets`: starts the shop's server and a flaky payment provider. The page has a button that kills the
  * server in the middle of its work, and this program starts it again.
  */
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync } from "node:fs";
 import type { AddressInfo } from "node:net";
@@ -28,8 +29,10 @@ let isStopping = false;
 const provider = flakyProvider(console.log).listen(0, "127.0.0.1");
 await once(provider, "listening");
 const PROVIDER_URL = `http://127.0.0.1:${(provider.address() as AddressInfo).port}`;
+const tokens = missingTokens();
 let server = await startServer();
 console.log(`Open ${addresses.httpAddress} in several tabs. The page for operators is at ${addresses.adminAddress}`);
+for (const [name, token] of Object.entries(tokens)) console.log(`  ${name}=${token}`);
 onInterrupt(async () => {
   isStopping = true;
   await server.stop();
@@ -48,7 +51,7 @@ async function startServer(): Promise<OwnedProcess> {
   const started = new OwnedProcess({
     program: process.execPath,
     args: [...process.execArgv, join(import.meta.dirname, "server.ts"), ...flags],
-    environment: { ...process.env, PROVIDER_URL },
+    environment: { ...process.env, ...tokens, PROVIDER_URL },
     onOutput(line) {
       if (!line.includes('"event":"serving"')) return;
       addresses = JSON.parse(line);
@@ -74,6 +77,13 @@ async function restartServer(): Promise<void> {
   server = await startServer();
   if (isStopping) await server.stop();
   else console.log("The server serves again.");
+}
+
+/** The page for operators needs two tokens. This makes those that the environment does not have. */
+function missingTokens(): Readonly<Record<string, string>> {
+  const names = ["HAWSER_ADMIN_TOKEN", "HAWSER_OPERATOR_TOKEN"];
+  const missing = names.filter((name) => !process.env[name] && !process.env[`${name}_FILE`]);
+  return Object.fromEntries(missing.map((name) => [name, randomBytes(16).toString("hex")]));
 }
 
 /** Without `--data` each run begins with an empty hall. */

@@ -16,7 +16,10 @@ export function tickets(): Service {
 
     commands: {
       Hold({ seat }, { tables: { claims }, timers, caller: { name: user }, atUnixMs }) {
-        if (claims.has(seat)) return { type: "SeatTaken" };
+        const claim = claims.get(seat);
+        if (claim?.user === user)
+          return claim.state === "Held" ? { until: claim.heldUntil } : { type: "AlreadyOrdered" };
+        if (claim !== undefined) return { type: "SeatTaken" };
         if (claims.byUser.count({ prefix: [user, "Held"] }) >= HELD_MAX) return { type: "TooManyHeld" };
         const until = atUnixMs + HOLD_MS;
         claims.put({ seat, user, state: "Held", heldUntil: until });
@@ -25,14 +28,16 @@ export function tickets(): Service {
       },
       Release({ seat }, { tables: { claims }, timers, caller }) {
         const claim = claims.get(seat);
-        if (claim?.user !== caller.name || claim.state !== "Held") return { type: "NotHeld" };
+        if (claim?.user !== caller.name) return { type: "NotHeld" };
+        if (claim.state !== "Held") return { type: "AlreadyOrdered" };
         claims.delete(seat);
         timers.holdEnds.cancel(seat);
         return {};
       },
       Buy({ seat }, { tables: { claims, orders }, timers, jobs, caller, id }) {
         const claim = claims.get(seat);
-        if (claim?.user !== caller.name || claim.state !== "Held") return { type: "NotHeld" };
+        if (claim?.user !== caller.name) return { type: "NotHeld" };
+        if (claim.state !== "Held") return { type: "AlreadyOrdered" };
         const price = priceOf(seat);
         claims.put({ ...claim, state: "Paying" });
         orders.insert({ id, user: claim.user, seat, price, state: "Charging" });
@@ -47,19 +52,20 @@ export function tickets(): Service {
     },
 
     jobs: {
+      // A failed attempt may have charged the card, because the provider may only have been late. So no handler `failed`
+      // frees the seat: the attempts go on for hours, and then the job waits for an operator.
       Charge: {
-        attemptsMax: 4,
-        timeoutMs: 10_000,
+        timeoutMs: 3_000,
         retryAfterMs: 500,
-        done({ orderId }, { receipt }, { tables: { claims, orders } }) {
+        done({ orderId }, result, { tables: { claims, orders } }) {
           const order = found(orders.get(orderId));
-          orders.put({ ...order, state: "Paid", note: receipt });
-          claims.put({ ...found(claims.get(order.seat)), state: "Sold" });
-        },
-        failed({ orderId }, problem, { tables: { claims, orders } }) {
-          const order = found(orders.get(orderId));
-          orders.put({ ...order, state: "Failed", note: problem });
-          claims.delete(order.seat);
+          if (result.type === "Charged") {
+            orders.put({ ...order, state: "Paid", receipt: result.receipt });
+            claims.put({ ...found(claims.get(order.seat)), state: "Sold" });
+          } else {
+            orders.put({ ...order, state: "Declined" });
+            claims.delete(order.seat);
+          }
         },
       },
     },

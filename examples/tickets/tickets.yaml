@@ -7,14 +7,14 @@ caller: Caller
 statuses: { NotHeld: 404 }
 
 types:
-  User: { type: string, length: 1..64 }
+  User: { type: string, length: 1..128 }
   Seat: { type: string, pattern: "[A-H]([1-9]|1[0-6])", example: C7 } ## The row, then the number in the row.
   Cents: { type: int, range: 0.. }
-  Note: { type: string, length: ..1024 } ## A text from the payment provider.
+  Receipt: { type: string, length: ..1024 } ## A text from the payment provider.
   Role: { enum: [Customer, Worker] }
   Caller: { fields: { role: Role, name: User } }
   SeatState: { enum: [Held, Paying, Sold] }
-  OrderState: { enum: [Charging, Paid, Failed] }
+  OrderState: { enum: [Charging, Paid, Declined] }
   TakenSeat: { fields: { seat: Seat, state: SeatState } } ## What everybody may know of a seat that is not free.
 
 tables:
@@ -31,22 +31,25 @@ tables:
       seat: Seat
       price: Cents
       state: OrderState
-      note: Note? ## The receipt, or why the payment has failed.
+      receipt: Receipt?
     indexes: { byUser: user }
 
 timers:
   holdEnds: Seat ## Frees a seat that was not bought in time.
 
 commands:
-  Hold: ## Keeps a free seat for the customer.
+  Hold: ## Keeps a free seat for the customer. Holding it again changes nothing.
     args: { seat: Seat }
     returns: { Held: { until: time } }
-    refuses: [SeatTaken, TooManyHeld]
-  Release: { args: { seat: Seat }, returns: Released, refuses: NotHeld } ## Frees a seat that the customer holds.
+    refuses: [SeatTaken, TooManyHeld, AlreadyOrdered]
+  Release: ## Frees a seat that the customer holds.
+    args: { seat: Seat }
+    returns: Released
+    refuses: [NotHeld, AlreadyOrdered]
   Buy: ## Begins the payment for a seat that the customer holds.
     args: { seat: Seat }
     returns: { Ordered: { orderId: id, price: Cents } }
-    refuses: NotHeld
+    refuses: [NotHeld, AlreadyOrdered]
 
 queries:
   GetSeats: { returns: { SeatMap: { taken: list<TakenSeat> } } } ## The seats that are not free.
@@ -54,4 +57,6 @@ queries:
     returns: { Account: { claims: list<Claim>, orders: list<Order> } }
 
 jobs:
-  Charge: { args: { orderId: id, price: Cents }, returns: { Charged: { receipt: Note } } }
+  Charge: ## Ends only when the provider has said whether it took the money.
+    args: { orderId: id, price: Cents }
+    returns: { Charged: { receipt: Receipt }, CardDeclined: {} }

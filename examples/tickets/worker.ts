@@ -10,8 +10,9 @@ export const worker: AppOptions = {
       // An attempt can succeed and its report be lost. With the order's id the provider charges only once.
       const response = await fetch(`${provider}/charges/${orderId}?cents=${price}`, { method: "PUT", signal });
       const text = await response.text();
+      if (response.status === 402) return { type: "CardDeclined" };
       if (!response.ok) throw new Error(text);
-      return { receipt: text };
+      return { type: "Charged", receipt: text };
     },
   },
 };

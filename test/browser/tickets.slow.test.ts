@@ -63,11 +63,12 @@ describeWithBrowser("the ticket shop", () => {
     await expect.poll(async () => (await owns(ada)) + (await owns(bob))).toBe(1);
 
     for (const seat of seats.slice(0, 4)) await order(ada, seat, "Paid");
-    await order(ada, "A5", "Failed");
-    expect(await ada.locator(".order").first().textContent()).toContain("the card was declined");
+    await order(ada, "A5", "Declined");
+    expect(await ada.locator(".order").first().textContent()).toContain("your card was not charged");
     expect(program.lines.filter((line) => line.startsWith("The provider charges"))).toHaveLength(4);
     expect(await bob.locator(".order").count()).toBe(0);
 
+    await cy.locator(".hold", { hasText: "H1" }).getByText("Your hold has ended.").waitFor();
     for (const page of pages) {
       // The timer of this hold was set before the kill.
       await shows(page, "H1", "Free");
@@ -96,6 +97,30 @@ describeWithBrowser("the ticket shop", () => {
     await page.locator(".row [data-state=Paying]").first().waitFor();
     await page.close();
   });
+
+  test.each([1_300, 390])(
+    "prints the tokens of its admin page, which names the customers at %i pixels",
+    async (width) => {
+      const name = `Augusta Ada King, Countess of Lovelace ${width}`;
+      const shop = await look(name, "light", width);
+      const admin = await look(name, "light", width);
+      await admin.goto(/operators is at (\S+)/.exec(await program.said("Open "))?.[1] ?? "");
+      for (const [label, variable] of [
+        ["Token", "HAWSER_ADMIN_TOKEN"],
+        ["Operator's token", "HAWSER_OPERATOR_TOKEN"],
+      ] as const) {
+        const line = program.lines.find((line) => line.includes(variable));
+        await admin.getByLabel(label).fill(line?.split("=")[1] ?? "");
+        await admin.keyboard.press("Enter");
+      }
+      await admin.getByRole("heading", { name: "Pending timers" }).waitFor();
+      await admin.getByLabel("Filter").fill(name);
+      const owner = admin.locator("td.of-owner", { hasText: `user ${name}` }).first();
+      await owner.waitFor();
+      expect(await owner.evaluate((cell) => cell.scrollWidth <= cell.clientWidth)).toBe(true);
+      await Promise.all([shop.close(), admin.close()]);
+    },
+  );
 
   test("lets only its own page kill the server", async () => {
     const kill = (headers: Record<string, string>) => fetch(`${site}/kill`, { method: "POST", headers });

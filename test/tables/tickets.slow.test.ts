@@ -4,7 +4,13 @@ import { type Handlers, type ServiceQueryContext, service } from "hawser/service
 import { testMachine, testService } from "hawser/testing";
 import { expect, expectTypeOf, test } from "vitest";
 import { clientCodec } from "../../examples/tickets/generated/codec.ts";
-import type { Held, SeatMap, SeatTaken, TooManyHeld } from "../../examples/tickets/generated/messages.ts";
+import type {
+  AlreadyOrdered,
+  Held,
+  SeatMap,
+  SeatTaken,
+  TooManyHeld,
+} from "../../examples/tickets/generated/messages.ts";
 import { definition, type Types } from "../../examples/tickets/generated/service.ts";
 import { HOLD_MS } from "../../examples/tickets/hall.ts";
 import { tickets } from "../../examples/tickets/tickets.ts";
@@ -38,7 +44,7 @@ test("only customers hold seats and see them, and only a worker's payment counts
 test("of two customers in one entry the first gets the seat, until the hold ends", async () => {
   const { machine, ann, bob, seats } = await shop();
   const answers = await Promise.all([ann, bob].map((one) => one.submit({ type: "Hold", seat: "C7" })));
-  expectTypeOf(answers).toEqualTypeOf<(Held | SeatTaken | TooManyHeld)[]>();
+  expectTypeOf(answers).toEqualTypeOf<(Held | SeatTaken | TooManyHeld | AlreadyOrdered)[]>();
   expectTypeOf(seats.latest).toEqualTypeOf<SeatMap>();
   expect(answers.map(({ type }) => type)).toEqual(["Held", "SeatTaken"]);
   expect(await bob.submit({ type: "Buy", seat: "C7" })).toEqual({ type: "NotHeld" });
@@ -60,29 +66,54 @@ test("a payment whose order is missing is booked when an operator has put the or
   for (const order of orders) await machine.operator.put("orders", order);
   for (const job of machine.jobs()) await machine.operator.retry(job);
   await machine.advance(1);
-  expect(machine.tables.orders.range()).toMatchObject([{ state: "Paid", note: "r1" }]);
+  expect(machine.tables.orders.range()).toMatchObject([{ state: "Paid", receipt: "r1" }]);
 });
 
-test("a seat is sold at the second attempt, and free again after the last failure", async () => {
+test("a repeated command changes nothing, and its answer says why", async () => {
+  const { machine, ann, bob } = await shop();
+  const held = await ann.submit({ type: "Hold", seat: "A1" });
+  await machine.advance(1_000);
+  expect(await ann.submit({ type: "Hold", seat: "A1" })).toEqual(held);
+  await ann.submit({ type: "Buy", seat: "A1" });
+  for (const type of ["Hold", "Buy", "Release"] as const)
+    expect(await ann.submit({ type, seat: "A1" })).toEqual({ type: "AlreadyOrdered" });
+  expect(await bob.submit({ type: "Release", seat: "A1" })).toEqual({ type: "NotHeld" });
+});
+
+test("a seat is sold at the second attempt, and free again after a declined card", async () => {
   const { machine, ann, bob, worker, seats } = await shop();
-  for (const [seat, failures] of [
-    ["A1", 1],
-    ["H16", 4],
+  for (const [seat, result] of [
+    ["A1", { type: "Charged", receipt: "r1" }],
+    ["H16", { type: "CardDeclined" }],
   ] as const) {
     await ann.submit({ type: "Hold", seat });
     await ann.submit({ type: "Buy", seat });
-    for (let attempt = 0; attempt < failures; attempt++) {
-      await (await worker.takeWork("Charge"))?.fail("busy");
-      await machine.advance(HOLD_MS);
-    }
-    await (await worker.takeWork("Charge"))?.done({ type: "Charged", receipt: "r1" });
+    await (await worker.takeWork("Charge"))?.fail("busy");
+    await machine.advance(HOLD_MS);
+    await (await worker.takeWork("Charge"))?.done(result);
   }
   expect(seats.latest.taken).toEqual([{ seat: "A1", state: "Sold" }]);
   expect((await ann.query({ type: "GetAccount" })).orders).toMatchObject([
-    { seat: "H16", state: "Failed", note: "busy" },
-    { seat: "A1", state: "Paid", note: "r1" },
+    { seat: "H16", state: "Declined" },
+    { seat: "A1", state: "Paid", receipt: "r1" },
   ]);
   expect(await bob.query({ type: "GetAccount" })).toEqual({ type: "Account", claims: [], orders: [] });
+});
+
+test("an order without the provider's answer keeps its seat, until an operator retries the payment", async () => {
+  const machine = await testService(tickets, { codec: clientCodec(1), expectedErrors: /no answer/ });
+  const [ann, worker] = [await machine.session(customer("ann")), await machine.session(WORKER)];
+  await ann.submit({ type: "Hold", seat: "A1" });
+  await ann.submit({ type: "Buy", seat: "A1" });
+  for (let attempt = await worker.takeWork("Charge"); attempt; attempt = await worker.takeWork("Charge")) {
+    await attempt.fail("no answer");
+    await machine.advance(3_600_000);
+  }
+  expect([machine.jobs(), machine.tables.claims.range()]).toMatchObject([[{ state: "failed" }], [{ state: "Paying" }]]);
+  for (const job of machine.jobs()) await machine.operator.retry(job);
+  await machine.advance(1);
+  await (await worker.takeWork("Charge"))?.done({ type: "Charged", receipt: "r1" });
+  expect(machine.tables.orders.range()).toMatchObject([{ state: "Paid", receipt: "r1" }]);
 });
 
 test("wrong handlers do not compile", () => {

@@ -1,13 +1,10 @@
-import { connectAs } from "./connection.ts";
+import { connectAs, guestName } from "./connection.ts";
 
 /** Plays further customers, each with a session of its own. They act while `isIn` is true, and leave some seats free. */
-export async function runCrowd(
-  host: string,
-  hall: { readonly freeSeats: readonly string[] },
-  isIn: () => boolean,
-): Promise<void> {
+export async function runCrowd(hall: { readonly freeSeats: readonly string[] }, isIn: () => boolean): Promise<void> {
+  const group = guestName();
   const visit = async (number: number) => {
-    const client = await connectAs(`${host.slice(0, 50)}-friend-${number}`);
+    const client = await connectAs(`${group}-${number}`);
     for (; ; await pause(800)) {
       const seat = hall.freeSeats[Math.floor(Math.random() * hall.freeSeats.length)];
       if (seat === undefined || !isIn()) continue;

@@ -1,27 +1,41 @@
 import type { Client } from "../generated/client.ts";
+import type { AlreadyOrdered, NotHeld, SeatTaken, TooManyHeld } from "../generated/types.ts";
 import { HELD_MAX } from "../hall.ts";
 import { AccountView } from "./account-view.ts";
-import { type Command, connectAs, customerOfTab } from "./connection.ts";
+import { connectAs, customerOfTab } from "./connection.ts";
 import { runCrowd } from "./crowd.ts";
 import { found, setText } from "./elements.ts";
+import { removeNotice, showNotice } from "./notices.ts";
 import { SeatMapView } from "./seat-map-view.ts";
+import { type Click, type Command, WaitingClicks } from "./waiting-clicks.ts";
+
+const REFUSALS: Record<(SeatTaken | TooManyHeld | NotHeld | AlreadyOrdered)["type"], (seat: string) => string> = {
+  SeatTaken: (seat) => `Somebody else was faster with ${seat}.`,
+  TooManyHeld: (seat) => `You did not get ${seat}. You can hold ${HELD_MAX} seats at a time.`,
+  NotHeld: (seat) => `You no longer hold ${seat}.`,
+  AlreadyOrdered: (seat) => `You have already ordered ${seat}.`,
+};
 
 const customer = customerOfTab();
 const connecting = connectAs(customer);
-const seats = new SeatMapView((command) => void submit(command));
-const account = new AccountView((command) => void submit(command));
+const waiting = new WaitingClicks(customer);
+const seats = new SeatMapView(clicked);
+const account = new AccountView(clicked);
 const crowd = found("crowd", HTMLInputElement);
 
 setText(found("customer", HTMLElement), customer);
+// The first half of a double click may close a notice, and the second half must not press a button that was behind it.
+document.addEventListener("click", (event) => event.detail > 1 && event.stopPropagation(), { capture: true });
 found("kill", HTMLElement).addEventListener("click", () => void fetch("/kill", { method: "POST" }).catch(() => {}));
-crowd.addEventListener("change", () => void runCrowd(customer, seats, () => crowd.checked).catch(showProblem), {
-  once: true,
-});
+crowd.addEventListener("change", () => void runCrowd(seats, () => crowd.checked).catch(showProblem), { once: true });
 
 try {
   const client = await connecting;
+  // These are from before a reload. If the service has already applied one, its key gets the first answer.
+  for (const click of waiting.all) void send(click);
   await Promise.all([showSeats(client), showAccount(client), showStatus(client)]);
 } catch (error) {
+  seats.showTaken(undefined);
   showConnection("bad", "Not connected");
   showProblem(error);
 }
@@ -46,21 +60,31 @@ async function showStatus(client: Client): Promise<void> {
   }
 }
 
+function clicked(command: Command): void {
+  const click = waiting.add(command);
+  if (click !== undefined) void send(click);
+}
+
 /** The watches show what a command has changed, so only a refusal needs words. */
-async function submit(command: Command): Promise<void> {
+async function send(click: Click): Promise<void> {
+  const { command, idempotencyKey } = click;
   const { seat } = command;
-  showNotice("");
-  seats.showWaiting(seat, true);
+  removeNotice(seat);
+  showWaiting();
   try {
-    const { type } = await (await connecting).$client.submit(command);
-    if (type === "SeatTaken") showNotice(`Somebody else has ${seat}.`);
-    if (type === "TooManyHeld") showNotice(`You can hold ${HELD_MAX} seats at a time.`);
-    if (type === "NotHeld") showNotice(`You no longer hold ${seat}.`);
+    const { type } = await (await connecting).$client.submit(command, { idempotencyKey });
+    if (type !== "Held" && type !== "Released" && type !== "Ordered") showNotice(seat, REFUSALS[type](seat));
   } catch (error) {
-    showProblem(error);
-  } finally {
-    seats.showWaiting(seat, false);
+    console.error(error);
+    showNotice(seat, `The shop has not confirmed your click for ${seat}. Please check your seats and orders.`);
   }
+  waiting.remove(click);
+  showWaiting();
+}
+
+function showWaiting(): void {
+  seats.showWaiting(waiting.seats);
+  account.showWaiting(waiting.seats);
 }
 
 function showConnection(tone: "good" | "warn" | "bad", text: string): void {
@@ -70,11 +94,5 @@ function showConnection(tone: "good" | "warn" | "bad", text: string): void {
 }
 
 function showProblem(error: unknown): void {
-  showNotice(error instanceof Error ? error.message : String(error));
-}
-
-function showNotice(text: string): void {
-  const notice = found("notice", HTMLElement);
-  notice.hidden = text === "";
-  setText(notice, text);
+  showNotice("problem", error instanceof Error ? error.message : String(error));
 }

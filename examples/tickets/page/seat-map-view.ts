@@ -1,13 +1,18 @@
 import type { Claim, SeatState, TakenSeat } from "../generated/types.ts";
 import { priceText, ROWS, SEATS_PER_ROW } from "../hall.ts";
-import type { Command } from "./connection.ts";
 import { found, setText } from "./elements.ts";
+import type { Command } from "./waiting-clicks.ts";
 
-/** The hall, with a button for each seat. Arrow keys move between the seats. */
+/**
+ * The hall, with a button for each seat. Arrow keys move between the seats. A click only holds a seat and never releases it,
+ * so a double click does the same as a single one.
+ */
 export class SeatMapView {
   readonly #buttons = new Map<string, HTMLButtonElement>();
-  #states: ReadonlyMap<string, SeatState> = new Map();
+  /** The seats that are not free; `undefined` until the server has said which they are. */
+  #taken: ReadonlyMap<string, SeatState> | undefined;
   #own: ReadonlySet<string> = new Set();
+  #waiting: ReadonlySet<string> = new Set();
 
   constructor(submit: (command: Command) => void) {
     const rows = found("rows", HTMLElement);
@@ -15,14 +20,17 @@ export class SeatMapView {
     rows.addEventListener("keydown", (event) => this.#move(event));
     this.#makeTabStop(rows.querySelector("button"));
     this.#draw();
+    // A phone shows only a part of the hall, and begins with its middle.
+    const plan = found("plan", HTMLElement);
+    plan.scrollLeft = (plan.scrollWidth - plan.clientWidth) / 2;
   }
 
   get freeSeats(): readonly string[] {
-    return [...this.#buttons.keys()].filter((seat) => !this.#states.has(seat));
+    return [...this.#buttons.keys()].filter((seat) => this.#stateOf(seat) === "Free");
   }
 
-  showTaken(taken: readonly TakenSeat[]): void {
-    this.#states = new Map(taken.map(({ seat, state }) => [seat, state]));
+  showTaken(taken: readonly TakenSeat[] | undefined): void {
+    this.#taken = taken && new Map(taken.map(({ seat, state }) => [seat, state]));
     this.#draw();
   }
 
@@ -31,9 +39,14 @@ export class SeatMapView {
     this.#draw();
   }
 
-  /** Marks a seat whose command has no answer yet. */
-  showWaiting(seat: string, isWaiting: boolean): void {
-    this.#buttons.get(seat)?.toggleAttribute("data-waiting", isWaiting);
+  /** Marks the seats whose commands have no answer yet. */
+  showWaiting(seats: ReadonlySet<string>): void {
+    this.#waiting = seats;
+    this.#draw();
+  }
+
+  #stateOf(seat: string): SeatState | "Free" | "Unknown" {
+    return this.#taken === undefined ? "Unknown" : (this.#taken.get(seat) ?? "Free");
   }
 
   #row(row: string, submit: (command: Command) => void): HTMLElement {
@@ -50,7 +63,7 @@ export class SeatMapView {
       button.style.setProperty("--place", String(number - (SEATS_PER_ROW + 1) / 2));
       button.addEventListener("click", () => {
         this.#makeTabStop(button);
-        if (button.ariaDisabled !== "true") submit({ type: this.#own.has(seat) ? "Release" : "Hold", seat });
+        if (button.ariaDisabled !== "true") submit({ type: "Hold", seat });
       });
       this.#buttons.set(seat, button);
       element.append(button);
@@ -59,19 +72,21 @@ export class SeatMapView {
   }
 
   #draw(): void {
-    const counts = { Free: 0, Held: 0, Paying: 0, Sold: 0 };
     for (const [seat, button] of this.#buttons) {
-      const state = this.#states.get(seat) ?? "Free";
-      const isOwn = state !== "Free" && this.#own.has(seat);
-      counts[state] += 1;
+      const state = this.#stateOf(seat);
+      const isOwn = this.#taken?.has(seat) === true && this.#own.has(seat);
       button.dataset["state"] = state;
       button.toggleAttribute("data-mine", isOwn);
-      button.ariaDisabled = String(state !== "Free" && !(isOwn && state === "Held"));
+      button.toggleAttribute("data-waiting", this.#waiting.has(seat));
+      button.ariaDisabled = String(state !== "Free" || this.#waiting.has(seat));
       const place = `Row ${seat[0]}, seat ${seat.slice(1)}`;
       button.title = `${place}, ${priceText(seat)}, ${state.toLowerCase()}${isOwn ? ", yours" : ""}`;
       button.ariaLabel = button.title;
     }
-    for (const [state, count] of Object.entries(counts)) setText(found(`count-${state}`, HTMLElement), String(count));
+    for (const state of ["Free", "Held", "Paying", "Sold"]) {
+      const { length } = [...this.#buttons.keys()].filter((seat) => this.#stateOf(seat) === state);
+      setText(found(`count-${state}`, HTMLElement), this.#taken === undefined ? "–" : String(length));
+    }
   }
 
   #move(event: KeyboardEvent): void {
