@@ -78,6 +78,7 @@ describeWithBrowser("the ticket shop in trouble", () => {
     const page = await newPage(width);
     await page.goto(`${site}/?${new URLSearchParams({ name })}`);
     await page.locator("#connection[data-tone=good]").waitFor();
+    await page.locator(".row [data-state=Free]").first().waitFor();
     return page;
   }
 
@@ -110,6 +111,7 @@ describeWithBrowser("the ticket shop in trouble", () => {
     await other.goto(`${shop.site}/?name=ada`);
     await hold(page, "G5");
     await buyButton(other, "G5").waitFor();
+    await other.locator("#seat-A2[data-state=Free]").waitFor();
     await shop.kill(page);
     for (const button of [seat(page, "A2"), buyButton(page, "G5")]) await button.dblclick();
     // The second tab stays away until the first one has its answers.

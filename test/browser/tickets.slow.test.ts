@@ -31,6 +31,7 @@ describeWithBrowser("the ticket shop", () => {
     page.setDefaultTimeout(120_000);
     await page.goto(`${site}/?name=${name}`);
     await page.locator("#connection[data-tone=good]").waitFor();
+    await page.locator(".row [data-state=Free]").first().waitFor();
     return page;
   }
 
