@@ -107,7 +107,7 @@ test("a blank cell gets no default in a version that has its field", async () =>
     const problems: string[] = [];
     const report = ({ message }: Error) => problems.push(message);
     const pieces = Readable.from(`id,kind,prio,more\n1,${cells}`);
-    await Array.fromAsync(readCsv(pieces, columnsOf(shape, version), { warn() {}, note() {}, report }));
+    for await (const _ of readCsv(pieces, columnsOf(shape, version), { warn() {}, note() {}, report }));
     return problems.join();
   };
   expect(await problemsOf(2, "Open,,1")).toContain("the cell is empty");

@@ -12,8 +12,9 @@ async function split(bytes: Uint8Array, chunkBytes: number, lengthMax = 1_000): 
   const report = (problem: LineError) => {
     throw problem;
   };
-  const lines = await Array.fromAsync(linesOf(decoded(Readable.from(chunks), undefined, report), lengthMax));
-  return lines.flat().flatMap(({ number, text }) => (text.trim() === "" ? [] : { number, text: text.trim() }));
+  const lines: TextLine[] = [];
+  for await (const batch of linesOf(decoded(Readable.from(chunks), undefined, report), lengthMax)) lines.push(...batch);
+  return lines.flatMap(({ number, text }) => (text.trim() === "" ? [] : { number, text: text.trim() }));
 }
 
 test("each encoding, end of line and size of chunks gives the same lines with the same numbers", async () => {
