@@ -118,7 +118,9 @@ describeWithBrowser("the ticket shop", () => {
       await admin.getByLabel("Filter").fill(name);
       const owner = admin.locator("td.of-owner", { hasText: `user ${name}` }).first();
       await owner.waitFor();
-      expect(await owner.evaluate((cell) => cell.scrollWidth <= cell.clientWidth)).toBe(true);
+      const cutOff =
+        "[...document.querySelectorAll('td.of-owner')].filter((cell) => cell.scrollWidth > cell.clientWidth)";
+      expect(await admin.evaluate(`${cutOff}.length`)).toBe(0);
       await Promise.all([shop.close(), admin.close()]);
     },
   );
