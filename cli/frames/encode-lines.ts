@@ -1,8 +1,8 @@
 import { frameOnLine, parseJson, WireError } from "../../runtime/wire/index.ts";
 import { jsonSizeMax } from "../../runtime/wire/json/limits.ts";
-import { ByteQueue } from "../../runtime/wire/stream/byte-queue.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import type { InputFile } from "../input-file.ts";
+import { decoded, LineError, linesOf, type TextLine } from "../state/text-lines.ts";
 import type { FamilyCodec, FamilyCodecs } from "./family-codecs.ts";
 
 export interface EncodeOptions {
@@ -26,29 +26,37 @@ export async function writeFrames(
     if (options.isHex) output.print(frames.map((frame) => Buffer.from(frame).toString("hex")).join("\n"));
     else process.stdout.write(Buffer.concat(frames));
   };
-  let number = 0;
-  for await (const lines of linesOf(file.chunks)) {
-    const frames: Uint8Array[] = [];
-    for (const line of lines) {
-      number++;
-      if (line.every((byte) => byte <= space)) continue;
-      try {
-        frames.push(inStream(frameOf(line, codecs, family, version), codecs, options));
-      } catch (error) {
-        if (!(error instanceof WireError || error instanceof CommandError)) throw error;
-        write(frames);
-        output.printError(`${file.name}, line ${number}: ${causeOf(line) ?? error.message}`);
-        return 1;
-      }
+  let invalidLine = Infinity;
+  const text = decoded(file.chunks, undefined, ({ number }) => {
+    invalidLine = number;
+  });
+  const frameIn = ({ number, text }: TextLine): Uint8Array => {
+    if (number >= invalidLine) throw new LineError(number, "the text is not UTF-8");
+    try {
+      return inStream(frameOf(text, codecs, family, version), codecs, options);
+    } catch (error) {
+      if (!(error instanceof WireError || error instanceof CommandError)) throw error;
+      throw new LineError(number, /^\s*(\{\s*$|\[)/.test(text) ? NOT_JSON_LINES : error.message);
     }
+  };
+  const frames: Uint8Array[] = [];
+  try {
+    for await (const lines of linesOf(text, jsonSizeMax)) {
+      for (const line of lines) if (line.text.trim() !== "") frames.push(frameIn(line));
+      write(frames.splice(0));
+      if ((await output.drained?.()) === false) break;
+    }
+  } catch (error) {
+    if (!(error instanceof LineError)) throw error;
     write(frames);
-    if ((await output.drained?.()) === false) break;
+    output.printError(`${file.name}, line ${error.number}: ${error.message}`);
+    return 1;
   }
   return 0;
 }
 
 function frameOf(
-  line: Uint8Array,
+  line: string,
   codecs: FamilyCodecs,
   given: FamilyCodec | undefined,
   version: number | undefined,
@@ -89,39 +97,4 @@ function inStream(frame: Uint8Array, { model: { line } }: FamilyCodecs, { prefix
   return Buffer.concat([prefix, frame]);
 }
 
-/** Recognizes files that are JSON, but not JSON lines in UTF-8. */
-function causeOf(line: Uint8Array): string | undefined {
-  const start = Buffer.from(line.subarray(0, 8)).toString("latin1");
-  if (/^(\xff\xfe|\xfe\xff)/.test(start)) return "the text is UTF-16; save it as UTF-8";
-  if (/^(\xef\xbb\xbf)?(\{\s*$|\[)/.test(start))
-    return "each line must be one complete object; jq -c writes such lines";
-  return undefined;
-}
-
-/**
- * Yields the lines that each chunk completes. A line above the size limit for JSON is yielded unfinished, so that it is
- * refused.
- */
-async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<readonly Uint8Array[]> {
-  const queue = new ByteQueue();
-  for await (const chunk of chunks) {
-    const lines: Uint8Array[] = [];
-    let searched = queue.length;
-    queue.append(chunk);
-    for (
-      let end = queue.view().indexOf(lineFeed, searched);
-      end !== -1;
-      end = queue.view().indexOf(lineFeed, searched)
-    ) {
-      lines.push(queue.view(0, end));
-      queue.drop(end + 1);
-      searched = 0;
-    }
-    yield lines;
-    if (queue.length > jsonSizeMax) break;
-  }
-  yield [queue.view()];
-}
-
-const lineFeed = 0x0a;
-const space = 0x20;
+const NOT_JSON_LINES = "each line must be one complete object; jq -c writes such lines";

@@ -126,11 +126,16 @@ describe("encode", () => {
     ['{\n  "type": "Pingreq"\n}', "jq -c"],
     ['{"family":"other","message":{}}', 'no family "other"'],
     ['{"version":7,"message":{}}', 'no version "7"'],
-    ["\xff\xfe{\0", "UTF-16"],
+    ['{"type":"\xff"}', "not UTF-8"],
   ])("stops at the line %j, and says why", async (line, cause) => {
     const result = await encoded(mqtt, Buffer.from(`{"type":"Pingreq"}\n${line}\n{"type":"Pingreq"}\n`, "latin1"));
     expect(result).toMatchObject({ printed: ["c000"], exitCode: 1 });
     expect(result.notes.join()).toMatch(/^input, line 2: /);
     expect(result.notes.join()).toContain(cause);
+  });
+
+  test("reads what PowerShell redirects", async () => {
+    const result = await encoded(mqtt, Buffer.from('\ufeff{"type":"Pingreq"}\r\n', "utf16le"));
+    expect(result).toMatchObject({ printed: ["c000"], exitCode: 0 });
   });
 });
