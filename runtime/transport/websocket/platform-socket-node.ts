@@ -7,6 +7,8 @@ import { loadWs } from "./package.ts";
  * while its writes wait, so it deadlocks with a server that has paused.
  */
 export function platformWebSocket(): SocketClass {
+  // Bun and Deno also run bundles that were made for Node, and only imitate that package.
+  if ("bun" in process.versions || "deno" in process.versions) return globalThis.WebSocket;
   socketClass ??= corkedSocketOf(loadWs());
   return socketClass;
 }
