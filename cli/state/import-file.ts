@@ -86,7 +86,7 @@ async function* jsonBatches(file: InputFile, options: FileOptions, context: File
   const { shape, filled, warn } = context;
   const isPipe = fileSizeOf(path) === undefined;
   // An export of JSON lines tells its user to import it with --rows-version.
-  const rules: TimeRules = { ...times, isExport: options.version !== undefined, warn, confirmedFields: new Set() };
+  const rules: TimeRules = { ...times, isExport: options.version !== undefined, warn };
   const jsonOf = (text: string): string => {
     if (!text.startsWith("{") || text === "{")
       throw new ValueError("each line must be one complete object: jq -c writes such lines. For CSV, give --csv");

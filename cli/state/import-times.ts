@@ -18,8 +18,6 @@ export interface TimeOptions {
 export interface TimeRules extends TimeOptions {
   /** Whether the file looks like hawser's own export, which must import whatever times it has. */
   readonly isExport: boolean;
-  /** The fields of a row in which the file has had a number that confirms the expected unit. */
-  readonly confirmedFields?: Set<string>;
   readonly warn: (text: string) => void;
 }
 
@@ -52,11 +50,12 @@ function dateAdvice(text: string, { dateOrder, isUtc }: TimeOptions): string {
   return `give --date-order ${orders.join(" or ")}${zone}. Or ${ISO_ADVICE}`;
 }
 
-/** The same for a number as JSON writes it, in this field of its row. */
-export function timeOfNumber(number: string, time: TimeAnnotation, rules: TimeRules, field: string): bigint {
+/** The same for a number as JSON writes it. */
+export function timeOfNumber(number: string, time: TimeAnnotation, rules: TimeRules): bigint {
   const { unit = time.unit } = rules;
-  if (rules.unit === undefined) checkPlausible(number, time, rules, field);
-  else if (unit === "s" && time.unit !== "s") checkSeconds(number, rules, field);
+  if (rules.unit === undefined) checkPlausible(number, time, rules);
+  else if (unit === "s" && time.unit !== "s" && COMPACT_DATE.test(number))
+    throw new ValueError(`${shown(number)} looks like a date without separators: ${ISO_ADVICE}`);
   const [, whole, fraction = ""] = /^(-?\d{1,30})(?:\.(\d{1,30}))?$/.exec(number) ?? [];
   if (whole === undefined) throw new ValueError(`${shown(number)} is not a time: ${ISO_ADVICE}`);
   // Spreadsheets disagree about the days before March 1900.
@@ -73,35 +72,12 @@ export function timeOfNumber(number: string, time: TimeAnnotation, rules: TimeRu
   return inUnit(nanoseconds, time.unit, number, rules);
 }
 
-function checkPlausible(number: string, time: TimeAnnotation, rules: TimeRules, field: string): void {
-  const { isExport, confirmedFields, warn } = rules;
-  const { unit, isInferred } = time;
-  const value = Number(number);
+function checkPlausible(number: string, { unit, isInferred }: TimeAnnotation, { isExport, warn }: TimeRules): void {
   const other = likelierMeaning(number, unit);
-  if (other === undefined) {
-    if (usualUnitOf(value) === unit) confirmedFields?.add(field);
-    return;
-  }
-  // A long list of birthdays has some in the first weeks of 1970. Those are whole hours, which misplaced seconds rarely are.
-  const isEarlyDate =
-    unit === "ms" && usualUnitOf(value) === "s" && value % HOUR_MS === 0 && confirmedFields?.has(field);
+  if (other === undefined) return;
   const problem = `is probably ${other}, or give --time-unit ${unit} if it really counts ${UNIT_NAMES[unit]} since 1970`;
-  if (!isExport && !isInferred && !isEarlyDate) throw new ValueError(`${shown(number)} ${problem}`);
+  if (!isExport && !isInferred) throw new ValueError(`${shown(number)} ${problem}`);
   warn(`a time is imported as it is, but ${problem}`);
-}
-
-/**
- * As seconds, a date such as 20260131 is in August 1970, and never on a whole hour. A long list of real times may still have
- * such a number, so it is refused only until the field has had other seconds.
- */
-function checkSeconds(number: string, { confirmedFields, warn }: TimeRules, field: string): void {
-  if (!COMPACT_DATE.test(number)) {
-    if (Number(number) !== 0) confirmedFields?.add(field);
-    return;
-  }
-  const problem = `looks like a date without separators: ${ISO_ADVICE}`;
-  if (!confirmedFields?.has(field)) throw new ValueError(`${shown(number)} ${problem}`);
-  warn(`a time is imported as seconds, but ${problem}`);
 }
 
 /** What else a number may be, with the remedy. */
@@ -138,7 +114,6 @@ export const TIME_UNITS: readonly TimeUnit[] = ["s", "ms", "us", "ns"];
 const UNIT_NAMES = { s: "seconds", ms: "milliseconds", us: "microseconds", ns: "nanoseconds" };
 /** From 1979 to 2100. This excludes the usual values for "never", such as the year 9999 and 2^53 - 1, in every unit. */
 const USUAL_SECONDS = { min: 3e8, max: 4.11e9 };
-const HOUR_MS = 3_600_000;
 const DAY_OF_1970 = 25_569;
 const COMPACT_DATE = /^(?:19|20)\d\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\d|3[01])(?:[0-2]\d(?:[0-5]\d){1,2})?$/;
 const ISO_ADVICE = "write it with its offset, like 2026-01-31T09:30:00Z or 2026-01-31 10:30+01:00";

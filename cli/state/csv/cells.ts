@@ -99,9 +99,7 @@ function numberJson(column: Column, cell: string, rules: CellRules): string {
   const looksRounded = /^-?\d{12}(?!000)\d{3}0+$/.test(digits ?? "");
   if (looksRounded && !isUntouched) throw roundedError(cell);
   if (time !== undefined)
-    return quoted(
-      timeOfNumber(number, time, isProtected ? { ...rules.times, isExport: true } : rules.times, column.name),
-    );
+    return quoted(timeOfNumber(number, time, isProtected ? { ...rules.times, isExport: true } : rules.times));
   if (digits === undefined) throw new ValueError(`${shown(cell)} is not a whole number: round it`);
   return quoted(digits === "-0" ? "0" : digits);
 }
@@ -136,9 +134,9 @@ function itemJson(column: Column, item: PostgresArray[number], rules: CellRules)
   return `[${item.map((value) => itemJson(inner, value, rules))}]`;
 }
 
-function nestedJson({ name, shape, table }: Column, text: string, { times }: CellRules): string {
+function nestedJson({ shape, table }: Column, text: string, { times }: CellRules): string {
   const json = parsed(text, /^\(|"=>|\]=\{/.test(text) ? ". In PostgreSQL, select the column with to_json" : "");
-  return importedJson(json, shape, table, times, name) ?? text.trim().replace(/[\r\n]/g, " ");
+  return importedJson(json, shape, table, times) ?? text.trim().replace(/[\r\n]/g, " ");
 }
 
 function parsed(text: string, advice: string): unknown {

@@ -145,7 +145,7 @@ function rulesOf(header: CsvRecord, places: readonly Place[], facts: FileFacts, 
     hasCommas: delimiter === "," && header.cells.length > 1,
     isExport: isExport(places, facts),
     decimal: decimal === undefined ? ofDialect : { mark: decimal, source: "--decimal" },
-    times: { ...times, warn, isExport: hasOwnTimes, confirmedFields: new Set() },
+    times: { ...times, warn, isExport: hasOwnTimes },
   };
 }
 
