@@ -37,8 +37,8 @@ messages:
       tag: 2
       since: 2
       doc: >
-        Shows that the sender follows the same store as the receiver, and not a copy. From format 6 of the log on, it
-        is the first frame of each connection between members.
+        Shows that the sender follows the same store as the receiver, and not a copy. From format 6 of the log on, it is
+        the first frame of each connection between members.
       fields:
         proof:
           type: bytes[32]
@@ -48,7 +48,7 @@ messages:
       tag: 3
       since: 2
       doc: >
-        A member sends this to the address that it announces for itself, to learn whether the frame reaches it or another
-        server. Every receiver closes the connection.
+        A member sends this to the address that it announces for itself, to learn whether the frame reaches it or
+        another server. Every receiver closes the connection.
       fields:
-        nonce: { type: "bytes[16]", doc: Random bytes that only the sending process knows. }
+        nonce: { type: "bytes[16]", doc: "Random bytes that only the sending process knows." }

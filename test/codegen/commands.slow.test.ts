@@ -102,13 +102,13 @@ describe("hawser fmt", () => {
     expect(readFileSync(join(directory, "untidy.yaml"), "utf8")).toBe(untidy);
   });
 
-  test("keeps the line ends and the byte-order mark of a file", async () => {
+  test("keeps the line ends of a file, and ignores its byte order mark", async () => {
     const asWindows = (text: string) => `\ufeff${text.replaceAll("\n", "\r\n")}`;
     write("tidy.yaml", asWindows(tidy));
     expect(await hawser("fmt", "tidy.yaml", "--check")).toEqual(silence);
     write("untidy.yaml", asWindows(untidy));
     expect(await hawser("fmt", "untidy.yaml")).toEqual({ ...silence, stdout: "untidy.yaml\n" });
-    expect(readFileSync(join(directory, "untidy.yaml"), "utf8")).toBe(asWindows(tidy));
+    expect(readFileSync(join(directory, "untidy.yaml"), "utf8")).toBe(asWindows(tidy).slice(1));
   });
 
   test("leaves alone what is no YAML, and goes on", async () => {

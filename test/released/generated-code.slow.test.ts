@@ -52,8 +52,10 @@ describe("the project of hawser init", () => {
     },
   );
 
-  test("of 0.5.0 passes its own tests once its code is generated again", async () => {
+  test("of 0.5.0 passes its own tests once its code is generated again, and its route says who may call", async () => {
     const project = unpackProject("0.5.0");
+    const app = join(project, "src/app.ts");
+    writeFileSync(app, readFileSync(app, "utf8").replace('"GET /apples"', '"public GET /apples"'));
     const out = ["--out", join(project, "src/generated"), "--import-extension", ".ts"];
     expect(await runHawser(["generate", join(project, "schema.yaml"), ...out])).toMatchObject({ exitCode: 0 });
     const args = [...sourceFlags, "--test", "--test-reporter", "tap", join(project, "src/warehouse.test.ts")];
