@@ -47,7 +47,9 @@ export const commands: Feature<Seen> = {
     const submit = async (call: Call) => {
       const { op } = call.command;
       seen.submitted.push(op);
-      await client.submit(call.command, random.oneIn(2) ? { idempotencyKey: `op-${op}` } : {}).then(
+      // This client is anonymous, so its keys must be long.
+      const idempotencyKey = `anonymous-command-op-${op}`.padEnd(22, "-");
+      await client.submit(call.command, random.oneIn(2) ? { idempotencyKey } : {}).then(
         (answer) => world.answered(call, answer),
         (error) => call.failures.push(failureOf(error)),
       );
