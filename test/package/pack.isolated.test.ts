@@ -366,7 +366,8 @@ test.each([
 ])("$entryPoint names the package that it needs", ({ entryPoint, program, name, toInstall }) => {
   const bare = mkdtempSync(join(folder, "bare-"));
   unpackInto(bare);
-  symlinkSync(join(root, "node_modules/sorted-btree"), join(bare, "node_modules/sorted-btree"));
+  for (const needed of ["sorted-btree", "@exodus"])
+    symlinkSync(join(root, "node_modules", needed), join(bare, "node_modules", needed));
   const text = `try { ${program} } catch ({ code, message }) { console.log(code, message); }`;
   const ran = spawnSync(process.execPath, ["--input-type=module", "--eval", text], { cwd: bare, encoding: "utf8" });
   expect(ran).toMatchObject({
@@ -484,10 +485,15 @@ function hawser(...args: readonly string[]): {
 /** Installs the package like npm, with the dependencies of this checkout. */
 function install(): void {
   unpackInto(consumer);
-  for (const name of [...Object.keys(dependencies), "@grpc", "fast-check", "@types"]) {
+  for (const name of [...Object.keys(dependencies).map(withoutSubfolder), "@grpc", "fast-check", "@types"]) {
     symlinkSync(join(root, "node_modules", name), join(consumer, "node_modules", name));
   }
   writeFileSync(join(consumer, "package.json"), JSON.stringify({ name: "consumer", type: "module", private: true }));
+}
+
+/** A package with a scope is linked by the folder of its scope. */
+function withoutSubfolder(name: string): string {
+  return name.split("/")[0] ?? name;
 }
 
 function unpackInto(project: string): void {
