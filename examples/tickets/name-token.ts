@@ -1,7 +1,7 @@
 /** In this demonstration a customer's name is the token. It is percent-encoded, because a token travels in a header. */
 
-/** The limit of `User` in tickets.yaml. */
-export const NAME_BYTES_MAX = 128;
+/** A caller's claims and its user's name together may take 255 bytes, and the name is in both. */
+export const NAME_BYTES_MAX = 100;
 
 export function tokenOf(name: string): string {
   // `encodeURIComponent` keeps parentheses, which the token of a WebSocket cannot have.

@@ -155,15 +155,23 @@ describeWithBrowser("the ticket shop in trouble", () => {
 
   test("any name works, and one that is too long is refused and not kept", async () => {
     const { site } = await openShop();
-    const names = ["Zoë", "Ada Lovelace", "O'Brien (100%)", "李小龍 🐉", "<img src=x>"];
+    const names = [
+      "Zoë",
+      "Ada Lovelace",
+      "O'Brien (100%)",
+      "李小龍 🐉",
+      "<img src=x>",
+      "W".repeat(100),
+      "é".repeat(50),
+    ];
     for (const [at, name] of names.entries()) {
       const page = await visit(site, name);
       await hold(page, `A${at + 1}`);
       expect(await page.locator("#customer").textContent()).toBe(name);
     }
     const page = await newPage();
-    await page.goto(`${site}/?name=${"x".repeat(129)}`);
-    await page.getByText("A name has at most 128 bytes.").waitFor();
+    await page.goto(`${site}/?name=${"x".repeat(101)}`);
+    await page.getByText("A name has at most 100 bytes.").waitFor();
     await page.goto(site);
     await page.locator("#connection[data-tone=good]").waitFor();
   });
