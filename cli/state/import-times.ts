@@ -27,7 +27,10 @@ export function timeOfText(text: string, { unit }: TimeAnnotation, options: Time
   if (time !== undefined && (time.hasOffset || options.isUtc)) return inUnit(time.nanoseconds, unit, text, options);
   if (/^[-+]?infinity$/i.test(text))
     throw new ValueError(`${shown(text)} is not a moment that a time can hold: ${infinityAdvice(text)}`);
-  const advice = time === undefined ? dateAdvice(text, options) : `${ISO_ADVICE}, or give --utc if it is in UTC`;
+  const isTooFine = time !== undefined && time.nanoseconds % NANOSECONDS_IN[unit] !== 0n && !options.truncates;
+  const truncation = isTooFine ? `. It is also finer than the field's ${UNIT_NAMES[unit]}: give --truncate-times` : "";
+  const advice =
+    time === undefined ? dateAdvice(text, options) : `${ISO_ADVICE}, or give --utc if it is in UTC${truncation}`;
   throw new ValueError(`${shown(text)} is not an unambiguous time: ${advice}`);
 }
 

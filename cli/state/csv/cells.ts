@@ -87,7 +87,11 @@ function numberJson(column: Column, cell: string, rules: CellRules): string {
   const { time } = column.shape;
   if (time !== undefined && readings.length === 0) return quoted(timeOfText(text, time, rules.times));
   const { number } = (isProtected ? readings[0] : chosen(readings, column, cell, rules)) ?? {};
-  if (number === undefined) throw new ValueError(`${shown(cell)} is not a number: ${NUMBER_ADVICE}`);
+  if (number === undefined) {
+    const needsMark = !rules.hasCommas && !rules.decimal && readingsOf(text.replace(/[^\d.,]/g, "")).length > 1;
+    const next = needsMark ? ". Then give --decimal . or --decimal ," : "";
+    throw new ValueError(`${shown(cell)} is not a number: ${NUMBER_ADVICE}${next}`);
+  }
   if (column.scaling !== undefined && isBetweenSteps(Number(number), column.scaling))
     throw new ValueError(
       `${shown(cell)} would be rounded, because the field has steps of ${column.scaling.scale}: round it yourself`,

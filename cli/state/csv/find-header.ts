@@ -1,4 +1,5 @@
-/** The header of a file is its first line that names the table's fields, and the delimiter is the one between those names. */
+/** The header of a file is the line that names most of the table's fields, and the delimiter is the one between those names. */
+import { VERSION_PROPERTY } from "../../../runtime/protocol/replicated/system-port.ts";
 import { folded } from "../import-json.ts";
 import { LineError } from "../text-lines.ts";
 import type { Column } from "./columns.ts";
@@ -19,14 +20,13 @@ interface Candidate {
   /** All records of the start, as this layout splits them. */
   readonly records: readonly CsvRecord[];
   readonly nameCount: number;
-  /** A title can have one name by chance, such as "Stock". */
-  readonly mayBeTitle: boolean;
+  /** Its cells that are not blank. */
+  readonly valueCount: number;
 }
 
 /** Searches the start of a file. Throws `LineError`. */
 export function findHeader(start: string, columns: readonly Column[], options: CsvOptions): FoundHeader {
-  const candidates = candidatesIn(start, columns, options);
-  const found = candidates.find(({ mayBeTitle }) => !mayBeTitle) ?? candidates[0];
+  const [found] = candidatesIn(start, columns, options);
   if (found === undefined) throw new LineError(1, whyNoHeader(start, columns));
   const { layout, record, records } = found;
   // CSV would pass for the text format, with its quotes as data and its backslashes as escapes.
@@ -34,15 +34,15 @@ export function findHeader(start: string, columns: readonly Column[], options: C
     const advice = `give ${NULL_OPTION} if it is CSV, or else --delimiter '${layout.delimiter}'`;
     throw new LineError(record.line, `the file has no tabs: ${advice}`);
   }
-  const isPadded = record.cells.length > 1 && record.cells.slice(1).every((name) => name?.startsWith(" "));
+  const hasSpaces = record.cells.length > 1 && record.cells.slice(1).every((name) => name?.startsWith(" "));
+  const isPadded = hasSpaces && layout.dialect === "spreadsheet";
   return { layout: { ...layout, isPadded }, line: record.line, above: records.slice(0, records.indexOf(record)) };
 }
 
-/** The records that name a field, in the order of their lines. The best way to split a line comes first. */
+/** The records that name a field, the likeliest header first. A title can have one name by chance, such as "Stock". */
 function candidatesIn(start: string, columns: readonly Column[], options: CsvOptions): Candidate[] {
   const { dialect = options.isRaw ? "raw" : "spreadsheet", nullText } = options;
-  const known = new Set(columns.flatMap(namesOf).map(folded));
-  const required = columns.filter(({ mayBeLeftOut, isRemoved }) => !mayBeLeftOut && !isRemoved);
+  const known = new Set([...columns.flatMap(namesOf), VERSION_PROPERTY].map(folded));
   // The first delimiter applies to a file with one column.
   const usual = dialect === "postgres-text" ? ["\t", ...DELIMITERS] : DELIMITERS;
   const candidates: Candidate[] = [];
@@ -54,14 +54,15 @@ function candidatesIn(start: string, columns: readonly Column[], options: CsvOpt
       const cells = record.cells.map((cell = "") => folded(cell).replaceAll('"', "")).filter(Boolean);
       const names = new Set(cells.filter((cell) => known.has(cell)));
       if (names.size === 0) continue;
-      const hasRequired = required.every((column) => namesOf(column).some((name) => names.has(folded(name))));
-      const mayBeTitle = names.size === 1 && !(hasRequired && cells.length === 1);
-      candidates.push({ layout, record, records, nameCount: names.size, mayBeTitle });
+      candidates.push({ layout, record, records, nameCount: names.size, valueCount: cells.length });
     }
   }
   return candidates.sort(
     (a, b) =>
-      a.record.line - b.record.line || b.nameCount - a.nameCount || b.record.cells.length - a.record.cells.length,
+      b.nameCount - a.nameCount ||
+      b.valueCount - a.valueCount ||
+      a.record.line - b.record.line ||
+      b.record.cells.length - a.record.cells.length,
   );
 }
 

@@ -1,6 +1,7 @@
 import { MIXED_VERSION, VERSION_PROPERTY } from "../../../runtime/protocol/replicated/system-port.ts";
 import { type Deciders, defaultOf, withConstants } from "../../../runtime/wire/json/deciders.ts";
 import type { FilledFields } from "../filled-fields.ts";
+import { folded } from "../import-json.ts";
 import type { TimeOptions } from "../import-times.ts";
 import { LineError, type Report, type TextLine } from "../text-lines.ts";
 import { shown, ValueError } from "../value-error.ts";
@@ -36,6 +37,8 @@ export class RowReader {
   readonly hasRequiredColumns: boolean;
   readonly #header: CsvRecord;
   readonly #places: readonly Place[];
+  /** The folded names of the header and of all fields. */
+  readonly #names: ReadonlySet<string>;
   readonly #rules: CellRules;
   readonly #open: OpenQuestions;
   readonly #versionOf: RowOptions["versionOf"];
@@ -56,6 +59,7 @@ export class RowReader {
     this.hasRequiredColumns = missing.length === 0;
     this.#header = header;
     this.#places = places;
+    this.#names = new Set([...header.cells, ...columns.flatMap(namesOf)].map((name = "") => folded(name)));
     this.#rules = rulesOf(header, places, facts, options);
     this.#open = openQuestionsOf(header, places, facts, options);
     this.#versionOf = options.versionOf;
@@ -95,11 +99,24 @@ export class RowReader {
     return isValid ? { number: line, text } : undefined;
   }
 
+  /** Whether a record has a cell for each column, and a value in each that needs one. The values may be invalid. */
+  hasShapeOfRow({ cells }: CsvRecord): boolean {
+    const isFilled = (place: Place, at: number) => typeof place === "string" || place.mayBeLeftOut || cells[at]?.trim();
+    return cells.length >= this.#places.length && this.#places.every(isFilled);
+  }
+
+  /** Joined files have several headers, perhaps with another order. In a single column, a field's name is a likely value. */
+  #isHeader(cells: CsvRecord["cells"]): boolean {
+    const header = this.#header.cells;
+    if (header.length === 1) return !this.#rules.isRaw && cells[0]?.replace(/^\ufeff/, "") === header[0];
+    const isName = (cell: string | undefined) => !cell || this.#names.has(folded(cell));
+    return cells.every(isName) && new Set(cells.filter(Boolean)).size > 1;
+  }
+
   /** After such a problem the cells may be in the wrong columns, so their own problems would mislead. */
   #problemOfRow({ line, cells }: CsvRecord): LineError | undefined {
     const places = this.#places;
-    if (!this.#rules.isRaw && this.#header.cells.every((cell, at) => cell === cells[at]))
-      return new LineError(line, "the line repeats the names of the columns: remove it");
+    if (this.#isHeader(cells)) return new LineError(line, "the line repeats the names of the columns: remove it");
     if (cells.length < places.length) {
       const problem = `the row ends after ${cells.length} of ${places.length} cells`;
       return new LineError(line, `${problem}: add the others, or remove it if it is a note`, String(cells.length + 1));
