@@ -1,3 +1,4 @@
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { KeyPair } from "./key-pair.ts";
 
 /**
@@ -12,7 +13,7 @@ export interface CertificateKeys {
 
 /**
  * Reads the keys in a certificate. It also accepts lines whose indentation has changed. All other contents, such as
- * metadata, are ignored.
+ * metadata, are ignored. Throws `InvalidArgumentError` for joined certificates.
  */
 export function parseCertificate(text: string): CertificateKeys {
   const values = new Map<string, string>();
@@ -23,7 +24,11 @@ export function parseCertificate(text: string): CertificateKeys {
     const isWithin = indent > section.indent;
     if (value === undefined && !(isWithin && section.name !== "")) section = { name, indent };
     else if (value !== undefined && indent < section.indent) section = { name: "", indent };
-    else if (value !== undefined && section.name === "curve") values.set(name, unquoted(value));
+    else if (value !== undefined && section.name === "curve") {
+      if ((values.get(name) ?? unquoted(value)) !== unquoted(value))
+        throw new InvalidArgumentError("it has the keys of several owners: give each a file, and name their directory");
+      values.set(name, unquoted(value));
+    }
   }
   return { publicKey: values.get("public-key"), secretKey: values.get("secret-key") };
 }

@@ -79,8 +79,7 @@ function readCertificate(path: string): ReadCertificate {
     if (stats.size > fileBytesMax) {
       throw malformed(path, `has ${stats.size} bytes, a key file has at most ${fileBytesMax}`);
     }
-    const text = whatIsIn(path, () => keyFileText(readFileSync(file), "it"));
-    return { certificate: parseCertificate(text), stats };
+    return { certificate: whatIsIn(path, () => parseCertificate(keyFileText(readFileSync(file), "it"))), stats };
   } catch (error) {
     throw error instanceof KeyFileError ? error : unreadable(path, error);
   } finally {

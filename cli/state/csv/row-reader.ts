@@ -35,7 +35,6 @@ export class RowReader {
   /** The fields that have no column. */
   readonly absent: readonly string[];
   readonly hasRequiredColumns: boolean;
-  readonly #header: CsvRecord;
   readonly #places: readonly Place[];
   /** The folded names of the header and of all fields. */
   readonly #names: ReadonlySet<string>;
@@ -57,9 +56,8 @@ export class RowReader {
       report(new LineError(header.line, `no column is named ${missing.join(" or ")}. ${fillAdvice(missing)}`));
     this.absent = absent.map(({ name }) => name);
     this.hasRequiredColumns = missing.length === 0;
-    this.#header = header;
     this.#places = places;
-    this.#names = new Set([...header.cells, ...columns.flatMap(namesOf)].map((name = "") => folded(name)));
+    this.#names = new Set([...valuesIn(header.cells), ...columns.flatMap(namesOf)].map(folded).filter(Boolean));
     this.#rules = rulesOf(header, places, facts, options);
     this.#open = openQuestionsOf(header, places, facts, options);
     this.#versionOf = options.versionOf;
@@ -99,24 +97,47 @@ export class RowReader {
     return isValid ? { number: line, text } : undefined;
   }
 
-  /** Whether a record has a cell for each column, and a value in each that needs one. The values may be invalid. */
-  hasShapeOfRow({ cells }: CsvRecord): boolean {
-    const isFilled = (place: Place, at: number) => typeof place === "string" || place.mayBeLeftOut || cells[at]?.trim();
-    return cells.length >= this.#places.length && this.#places.every(isFilled);
+  /** Whether a record above the header may be a row, also one with invalid values. */
+  mayBeRow(record: CsvRecord, isFirst: boolean): boolean {
+    const { cells } = record;
+    const places = this.#places;
+    const isFilled = (place: Place, at: number) =>
+      typeof place === "string" || place.empty !== "refused" || cells[at]?.trim();
+    if (cells.length < places.length || !places.every(isFilled)) return false;
+    // A sheet's first line with one text is a title, even in a table whose rows need no more.
+    const place = places[cells.findIndex((cell) => cell?.trim())];
+    const isText = typeof place !== "object" || place.kind === "text" || this.read(record, () => {}) === undefined;
+    const isTitle = isFirst && valuesIn(cells).length === 1 && isText && !this.#rules.isRaw;
+    return !isTitle;
   }
 
-  /** Joined files have several headers, perhaps with another order. In a single column, a field's name is a likely value. */
-  #isHeader(cells: CsvRecord["cells"]): boolean {
-    const header = this.#header.cells;
-    if (header.length === 1) return !this.#rules.isRaw && cells[0]?.replace(/^\ufeff/, "") === header[0];
-    const isName = (cell: string | undefined) => !cell || this.#names.has(folded(cell));
-    return cells.every(isName) && new Set(cells.filter(Boolean)).size > 1;
+  #namesIn(cells: CsvRecord["cells"]): number {
+    let names: Set<string> | undefined;
+    for (const cell of cells) {
+      const name = folded(cell ?? "");
+      if (!this.#names.has(name)) continue;
+      names ??= new Set();
+      names.add(name);
+    }
+    return names?.size ?? 0;
+  }
+
+  /** Joined files have several headers, perhaps with other columns. The rows of an export have a version instead. */
+  #problemOfNames(cells: CsvRecord["cells"]): string | undefined {
+    const count = this.#namesIn(cells);
+    if (count === 0 || VERSION_CELL.test(cells[this.#places.indexOf(VERSION_PROPERTY)] ?? "")) return undefined;
+    const { length } = valuesIn(cells);
+    if (count > 1 && 2 * count > length)
+      return "the line repeats the names of columns: split the file above it. If it is a row, import that as JSON lines";
+    const isLone = length === 1 && !this.#rules.isRaw;
+    return isLone ? "the line repeats the name of a column: remove it, or give --raw if it is a row" : undefined;
   }
 
   /** After such a problem the cells may be in the wrong columns, so their own problems would mislead. */
   #problemOfRow({ line, cells }: CsvRecord): LineError | undefined {
     const places = this.#places;
-    if (this.#isHeader(cells)) return new LineError(line, "the line repeats the names of the columns: remove it");
+    const repetition = this.#problemOfNames(cells);
+    if (repetition !== undefined) return new LineError(line, repetition);
     if (cells.length < places.length) {
       const problem = `the row ends after ${cells.length} of ${places.length} cells`;
       return new LineError(line, `${problem}: add the others, or remove it if it is a note`, String(cells.length + 1));
@@ -143,6 +164,10 @@ export class RowReader {
     const json = jsonOfCell(cell?.trim() ? place : columnIn(version, place), cell, this.#rules);
     return json === undefined ? undefined : `"${place.name}":${json}`;
   }
+}
+
+function valuesIn(cells: CsvRecord["cells"]): readonly string[] {
+  return cells.filter((cell): cell is string => Boolean(cell?.trim()));
 }
 
 /** Every release has marked its export for spreadsheets in these two ways. A raw export has no byte order mark. */

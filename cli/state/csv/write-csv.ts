@@ -5,7 +5,6 @@ import { jsonText } from "../../../runtime/service/inspection/row-shapes.ts";
 import { isNumeric } from "./cells.ts";
 import type { Column } from "./columns.ts";
 import type { CsvOptions } from "./dialect.ts";
-import { readingsOf } from "./numbers.ts";
 import { ESCAPED_COLUMN, NEEDS_QUOTES, needsEscaping, protect, SAVED_DIGITS_MAX } from "./spreadsheet-text.ts";
 
 /** Turns the JSON lines of a table into a file that `readCsv` reads back as the same rows. Its texts end without a line break. */
@@ -95,8 +94,9 @@ export class CsvWriter implements RowWriter {
     // A spreadsheet would round or reformat this number. The apostrophe makes it a text there.
     if (!isRaw && !isKept) return `'${text}`;
     const local = text.replace(".", decimal);
-    // With a fourth decimal, 1.234 cannot be taken for a thousand.
-    return (delimiter !== "," || decimal !== ".") && readingsOf(local).length > 1 ? `${local}0` : local;
+    // With a fourth decimal, no import or spreadsheet can take 1.234 for a thousand. Spreadsheets do that to 1250.125 too.
+    const isForProgram = isRaw && delimiter === "," && decimal === ".";
+    return !isForProgram && /[.,]\d{3}$/.test(local) ? `${local}0` : local;
   }
 }
 

@@ -154,6 +154,7 @@ ${section(...both)}`;
 
   test.each([
     ["UTF-16 without a mark", Buffer.from(section(...both), "utf16le"), "holds no secret key"],
+    ["a second certificate", czmq + publicCertificate(generateKeyPair()), "the keys of several owners"],
     ["nothing", "", 'holds no secret key: below the line "curve" it must have a line secret-key = "KEY"'],
     ["a key and nothing else", `${keys.secretKey}\n`, 'it must have a line secret-key = "KEY"'],
     ["no secret key", publicCertificate(keys), "holds no secret key: name the .key file"],
