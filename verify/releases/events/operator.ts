@@ -1,4 +1,4 @@
-import { needsStop, rollbackObstacle, upgradeObstacle } from "../world/reasons.ts";
+import { dropsUsedField, needsStop, rollbackObstacle, upgradeObstacle } from "../world/reasons.ts";
 import type { Code, Reply } from "../world/server-process.ts";
 import { Violation } from "../world/violation.ts";
 import { eventually, type World } from "../world/world.ts";
@@ -69,7 +69,9 @@ export async function killAndDeploy(world: World): Promise<void> {
   const error = await deployment.start(code);
   world.log(`kill -9, and deploy release ${release}, upgrade ${code.upgrade}`);
   const mayRefuseLog = code.upgrade === "at-start" || needsStop(world.history, release);
-  judgeChange(world, "deploys after a kill", error, mayRefuseLog ? "the log has calls of other code" : undefined);
+  const mayDiverge = code.upgrade === "manual" && dropsUsedField(world.history, release);
+  if (mayDiverge && error?.code === "ERR_DIVERGED") world.checked.push("refused replays without a dropped field");
+  else judgeChange(world, "deploys after a kill", error, mayRefuseLog ? "the log has calls of other code" : undefined);
   if (error !== undefined) await restart(world);
 }
 

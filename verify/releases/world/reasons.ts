@@ -53,6 +53,11 @@ export function needsStop(history: History, release: number): boolean {
   return Object.keys(records).some((record) => isReshaped(history, record, release - 1, release));
 }
 
+/** The shop stores each field until a release drops it, so that release writes other rows than the log's digests describe. */
+export function dropsUsedField(history: History, release: number): boolean {
+  return history.plan.edits.some((edit) => edit.kind === "drop" && edit.release === release);
+}
+
 /** The refusals that the releases of a call and of its server justify. */
 export function versionRefusals(
   { history, deployment }: World,
