@@ -31,9 +31,8 @@ const MACHINES: Readonly<Record<HawserSetup["state"], () => StateMachine>> = {
 const setup: HawserSetup = JSON.parse(process.argv[2] ?? "");
 const { memberId, members, state, store, metricsPort, shortKeyMs, archive } = setup;
 // Keys last a day, so none expires during a run, and a run can make more than the default's two million.
-Object.assign(limits, { idempotencyKeysBytesMax: 2 * 1_024 ** 3 });
 // All stacks get keys of 16 characters, also the one with rules, whose callers are anonymous.
-Object.assign(limits, { anonymousKeyLengthMin: 16 });
+Object.assign(limits, { idempotencyKeysBytesMax: 2 * 1_024 ** 3, anonymousKeyLengthMin: 16 });
 const metrics = metricsPort === undefined ? undefined : prometheus();
 const server = await startServer({
   memberId,

@@ -97,35 +97,30 @@ export class RowReader {
     return isValid ? { number: line, text } : undefined;
   }
 
-  /** Whether a record above the header may be a row, also one with invalid values. */
-  mayBeRow(record: CsvRecord, isFirst: boolean): boolean {
-    const { cells } = record;
-    const places = this.#places;
+  /** Whether a record has the cells of a row. Their values may be invalid. */
+  hasShapeOfRow({ cells }: CsvRecord): boolean {
     const isFilled = (place: Place, at: number) =>
       typeof place === "string" || place.empty !== "refused" || cells[at]?.trim();
-    if (cells.length < places.length || !places.every(isFilled)) return false;
-    // A sheet's first line with one text is a title, even in a table whose rows need no more.
-    const place = places[cells.findIndex((cell) => cell?.trim())];
-    const isText = typeof place !== "object" || place.kind === "text" || this.read(record, () => {}) === undefined;
-    const isTitle = isFirst && valuesIn(cells).length === 1 && isText && !this.#rules.isRaw;
-    return !isTitle;
+    return cells.length >= this.#places.length && this.#places.every(isFilled);
   }
 
-  #namesIn(cells: CsvRecord["cells"]): number {
-    let names: Set<string> | undefined;
-    for (const cell of cells) {
-      const name = folded(cell ?? "");
-      if (!this.#names.has(name)) continue;
-      names ??= new Set();
-      names.add(name);
-    }
-    return names?.size ?? 0;
+  /** Judges the first record of a file. `isSetOff`: an empty line precedes the header, which no sorting leaves. */
+  isTitle(record: CsvRecord, isSetOff: boolean): boolean {
+    const { cells } = record;
+    if (valuesIn(cells).length > 1 || this.#rules.isRaw) return false;
+    if (cells[0] === EXCEL_DELIMITER_HINT || this.read(record, () => {}) === undefined) return true;
+    const place = this.#places[cells.findIndex((cell) => cell?.trim())];
+    const lacksText = this.#places.some(
+      (one, at) => typeof one === "object" && !one.mayBeLeftOut && !cells[at]?.trim(),
+    );
+    return (typeof place !== "object" || place.kind === "text") && (isSetOff || lacksText);
   }
 
   /** Joined files have several headers, perhaps with other columns. The rows of an export have a version instead. */
   #problemOfNames(cells: CsvRecord["cells"]): string | undefined {
-    const count = this.#namesIn(cells);
-    if (count === 0 || VERSION_CELL.test(cells[this.#places.indexOf(VERSION_PROPERTY)] ?? "")) return undefined;
+    const names = cells.filter((cell = "") => this.#names.has(folded(cell)));
+    if (names.length === 0 || VERSION_CELL.test(cells[this.#places.indexOf(VERSION_PROPERTY)] ?? "")) return undefined;
+    const count = new Set(valuesIn(names).map(folded)).size;
     const { length } = valuesIn(cells);
     if (count > 1 && 2 * count > length)
       return "the line repeats the names of columns: split the file above it. If it is a row, import that as JSON lines";
@@ -225,3 +220,4 @@ function getsDefault({ name, table }: Column, row: Readonly<Record<string, unkno
 }
 
 const VERSION_CELL = /^'?\+?0*(\d{1,10})(?:[.,]0+)?$/;
+const EXCEL_DELIMITER_HINT = "sep=";
