@@ -100,7 +100,8 @@ function candidatesIn(start: string, columns: readonly Column[], options: Search
 function whyNoHeader(start: string, columns: readonly Column[]): string {
   if (start.trim() === "") return "the file is empty: it needs a line with the names of the columns";
   if (start.includes("\0")) return "the file has zero bytes: save it as CSV in UTF-8, or give --encoding utf-16le";
-  const advice = "Add one above the rows, with commas, semicolons, tabs or | between the names";
+  const advice =
+    "Add one above the rows, in the order of their cells, with commas, semicolons, tabs or | between the names";
   const quote = start.includes('"') ? ", or a quote above it is never closed" : "";
   const problem = `no line at the start of the file names the columns, which are ${currentNames(columns)}${quote}`;
   return `${problem}. ${advice}. PostgreSQL's COPY writes it with the option HEADER`;

@@ -38,6 +38,7 @@ export class RowReader {
   readonly #places: readonly Place[];
   /** The folded names of the header and of all fields. */
   readonly #names: ReadonlySet<string>;
+  readonly #firstName: string | undefined;
   readonly #rules: CellRules;
   readonly #open: OpenQuestions;
   readonly #versionOf: RowOptions["versionOf"];
@@ -58,6 +59,7 @@ export class RowReader {
     this.hasRequiredColumns = missing.length === 0;
     this.#places = places;
     this.#names = new Set([...valuesIn(header.cells), ...columns.flatMap(namesOf)].map(folded).filter(Boolean));
+    this.#firstName = header.cells[0] || undefined;
     this.#rules = rulesOf(header, places, facts, options);
     this.#open = openQuestionsOf(header, places, facts, options);
     this.#versionOf = options.versionOf;
@@ -70,7 +72,7 @@ export class RowReader {
   read(record: CsvRecord, report: Report): TextLine | undefined {
     const { line, cells } = record;
     const places = this.#places;
-    const problem = record.problem ?? this.#problemOfRow(record);
+    const problem = this.#problemOfJoining(record) ?? record.problem ?? this.#problemOfRow(record);
     if (problem !== undefined) return void report(problem);
     const escaped = cells[places.indexOf(ESCAPED_COLUMN)]?.split(/[\s']/);
     const [, marked] = VERSION_CELL.exec(cells[places.indexOf(VERSION_PROPERTY)]?.trim() ?? "") ?? [];
@@ -97,42 +99,26 @@ export class RowReader {
     return isValid ? { number: line, text } : undefined;
   }
 
-  /** Whether a record has the cells of a row. Their values may be invalid. */
-  hasShapeOfRow({ cells }: CsvRecord): boolean {
-    const isFilled = (place: Place, at: number) =>
-      typeof place === "string" || place.empty !== "refused" || cells[at]?.trim();
-    return cells.length >= this.#places.length && this.#places.every(isFilled);
-  }
-
-  /** Judges the first record of a file. `isSetOff`: an empty line precedes the header, which no sorting leaves. */
-  isTitle(record: CsvRecord, isSetOff: boolean): boolean {
-    const { cells } = record;
-    if (valuesIn(cells).length > 1 || this.#rules.isRaw) return false;
-    if (cells[0] === EXCEL_DELIMITER_HINT || this.read(record, () => {}) === undefined) return true;
-    const place = this.#places[cells.findIndex((cell) => cell?.trim())];
-    const lacksText = this.#places.some(
-      (one, at) => typeof one === "object" && !one.mayBeLeftOut && !cells[at]?.trim(),
-    );
-    return (typeof place !== "object" || place.kind === "text") && (isSetOff || lacksText);
-  }
-
   /** Joined files have several headers, perhaps with other columns. The rows of an export have a version instead. */
-  #problemOfNames(cells: CsvRecord["cells"]): string | undefined {
-    const names = cells.filter((cell = "") => this.#names.has(folded(cell)));
-    if (names.length === 0 || VERSION_CELL.test(cells[this.#places.indexOf(VERSION_PROPERTY)] ?? "")) return undefined;
-    const count = new Set(valuesIn(names).map(folded)).size;
-    const { length } = valuesIn(cells);
-    if (count > 1 && 2 * count > length)
-      return "the line repeats the names of columns: split the file above it. If it is a row, import that as JSON lines";
-    const isLone = length === 1 && !this.#rules.isRaw;
-    return isLone ? "the line repeats the name of a column: remove it, or give --raw if it is a row" : undefined;
+  #problemOfJoining({ line, cells }: CsvRecord): LineError | undefined {
+    if (VERSION_CELL.test(cells[this.#places.indexOf(VERSION_PROPERTY)] ?? "")) return undefined;
+    const values = valuesIn(cells);
+    const names = values.map(folded).filter((name) => this.#names.has(name));
+    const count = names.length > 1 ? new Set(names).size : names.length;
+    const refusal = (problem: string, cure: string) =>
+      new LineError(line, `the line ${problem}, as in joined files: split the file there. If it is a row, ${cure}`);
+    if (count > 1 && 2 * count > values.length)
+      return refusal("repeats the names of columns", "import that as JSON lines");
+    if (this.#rules.isRaw) return undefined;
+    if (count > 0 && (values.length === 1 || (cells[0] ?? "") === this.#firstName))
+      return refusal("repeats the name of a column", "give --raw");
+    const hasMark = this.#open.mayBeRaw && values.some((cell) => cell.includes("\ufeff"));
+    return hasMark ? refusal("has a byte order mark", "give --dialect spreadsheet") : undefined;
   }
 
   /** After such a problem the cells may be in the wrong columns, so their own problems would mislead. */
   #problemOfRow({ line, cells }: CsvRecord): LineError | undefined {
     const places = this.#places;
-    const repetition = this.#problemOfNames(cells);
-    if (repetition !== undefined) return new LineError(line, repetition);
     if (cells.length < places.length) {
       const problem = `the row ends after ${cells.length} of ${places.length} cells`;
       return new LineError(line, `${problem}: add the others, or remove it if it is a note`, String(cells.length + 1));
@@ -161,7 +147,7 @@ export class RowReader {
   }
 }
 
-function valuesIn(cells: CsvRecord["cells"]): readonly string[] {
+export function valuesIn(cells: CsvRecord["cells"]): readonly string[] {
   return cells.filter((cell): cell is string => Boolean(cell?.trim()));
 }
 
@@ -220,4 +206,3 @@ function getsDefault({ name, table }: Column, row: Readonly<Record<string, unkno
 }
 
 const VERSION_CELL = /^'?\+?0*(\d{1,10})(?:[.,]0+)?$/;
-const EXCEL_DELIMITER_HINT = "sep=";
