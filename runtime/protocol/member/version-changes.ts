@@ -16,6 +16,7 @@ import { EngineError, UnavailableError } from "./engine-errors.ts";
 import type { EntryMaker } from "./entry-maker.ts";
 import type { FormatAdoption } from "./format-adoption.ts";
 import type { GroupCommit } from "./group-commit.ts";
+import { keepStateBefore } from "./kept-states.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, Upgraded } from "./member-events.ts";
 import type { MemberNotes } from "./member-notes.ts";
@@ -275,6 +276,7 @@ export class VersionChanges {
       // The change itself needs the heap that the copies take.
       dryRun?.release?.();
       if (refusal !== undefined) throw errorOf(refusal);
+      if (record !== undefined) yield* keepStateBefore(this.#parts, change);
       const index = record === undefined ? replicated.appliedIndex : yield* commits.commit(record);
       return { index, version: change.to, ...(dryRun?.steps.length && { steps: dryRun.steps }) };
     } finally {
