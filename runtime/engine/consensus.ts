@@ -263,9 +263,10 @@ export interface Application {
 export interface LoadProgress {
   /**
    * `opening`: the store; `fetching`: a snapshot, from the store or from another member; `checking`: a snapshot's
-   * checksums; `restoring`: the state machine reads a snapshot; `replaying`: it applies the entries after the snapshot.
+   * checksums; `restoring`: the state machine reads a snapshot; `replaying`: it applies the entries after the snapshot;
+   * `upgrading`: a service builds the state of a new version.
    */
-  readonly step: "opening" | "fetching" | "checking" | "restoring" | "replaying";
+  readonly step: "opening" | "fetching" | "checking" | "restoring" | "replaying" | "upgrading";
   /** Bytes that this step has handled so far, if known. */
   readonly doneBytes?: number | undefined;
   /** Bytes that this step must handle in all, if known. */

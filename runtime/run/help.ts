@@ -27,10 +27,13 @@ With --export-archive FILE it replays BACKUP_TO, writes the state as a new backu
 and --chain choose the state, as they do for hawser restore.
 
 With --try-upgrade SOURCE it serves nothing. It upgrades a temporary copy of a backup file or an archive, shows rows
-before and after, and exits: with 0 if the upgrade passes, 1 if it fails, and 2 if it could not be tried.
+before and after, and exits: with 0 if the upgrade passes, 1 if it fails, and 2 if it could not be tried. With
+--roll-back as well, it tries the rollback.
 
 With --roll-back it serves nothing either. It activates the previous release, rewrites the rows, and exits with 0 once
-the old code can start. Stop all members first. Add --accept-loss to drop values that the old release cannot hold.`;
+the old code can start. Stop all members first.
+
+--accept-loss lets a rollback, or the upgrade at this start, lose the values that its refusal has shown.`;
 
 const CLOSING = `SIGTERM and Ctrl+C shut the server down cleanly. SIGHUP reads the clients' keys, the users, the claims, the keys for
 JWTs and the certificate for HTTP again.

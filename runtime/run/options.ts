@@ -24,6 +24,7 @@ export type OptionsFromSettings =
   | "continuousBackup"
   | "logFormatMax"
   | "acceptDivergence"
+  | "acceptLoss"
   | "refuseEntries";
 
 /** Options of `runService`. They describe the program. Whatever depends on the deployment is a setting instead. */
@@ -129,5 +130,6 @@ const FROM_SETTINGS: readonly OptionsFromSettings[] = [
   "continuousBackup",
   "logFormatMax",
   "acceptDivergence",
+  "acceptLoss",
   "refuseEntries",
 ];

@@ -8,7 +8,8 @@ import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { FOR_ROLLBACK } from "../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { createServer, type Server } from "../server/server.ts";
+import { checkServerOptions } from "../server/options.ts";
+import { Server } from "../server/server.ts";
 import { safeLogger } from "../telemetry/logging.ts";
 import { createMemoryTransport } from "../transport/memory.ts";
 import { Certificates } from "./certificates.ts";
@@ -29,7 +30,7 @@ export async function rollBack(program: ProgramOptions, settings: Settings): Pro
     : membershipOn(program.engine, settings));
   const { alsoAt: _alsoAt, ...own } = serverOptionsIn(program);
   let lacksLastSnapshot = false;
-  const server = createServer({
+  const options = checkServerOptions({
     ...own,
     ...optionsFrom(settings, program),
     stateMachine,
@@ -43,6 +44,7 @@ export async function rollBack(program: ProgramOptions, settings: Settings): Pro
       lacksLastSnapshot ||= type === "snapshotSkipped";
     },
   });
+  const server = new Server({ ...options, onlyRollsBack: true });
   try {
     await server.start();
     await becomeLeader(server, settings);
@@ -55,7 +57,9 @@ export async function rollBack(program: ProgramOptions, settings: Settings): Pro
   throw new EngineError("ERR_STORE_FAILED", `the snapshot from which the old code starts was not stored: ${advice}`);
 }
 
-function machineForRollback(given: StateMachine & { readonly [FOR_ROLLBACK]?: () => StateMachine }): StateMachine {
+export function machineForRollback(
+  given: StateMachine & { readonly [FOR_ROLLBACK]?: () => StateMachine },
+): StateMachine {
   const machine = given[FOR_ROLLBACK]?.() ?? given;
   const { version, oldestVersion } = versionsOf(machine);
   if (oldestVersion < version) return machine;

@@ -57,9 +57,8 @@ export class Settings {
     this.asksForRepair = "repair-archive" in flags;
     this.asksForRollback = "roll-back" in flags;
     this.acceptsLoss = "accept-loss" in flags;
-    if (this.acceptsLoss && !this.asksForRollback && !("try-upgrade" in flags))
-      throw new InvalidArgumentError("--accept-loss needs --roll-back or --try-upgrade");
-    const tasks = TASKS.filter((flag) => flag in flags);
+    // Together, these two flags try the rollback on a copy.
+    const tasks = TASKS.filter((flag) => flag in flags && !(flag === "roll-back" && "try-upgrade" in flags));
     if (tasks.length > 1) throw new InvalidArgumentError(`--${tasks.join(" and --")} exclude each other`);
     const [source, another] = flags["try-upgrade"] ?? [];
     if (source === "" || another !== undefined)

@@ -286,6 +286,7 @@ export function optionsFrom(settings: Settings, program: ProgramOptions): Partia
     continuousBackup: continuousBackupOf(settings),
     // `createServer` refuses any other number.
     logFormatMax: settings.number("logFormatMax") as ServerOptions["logFormatMax"],
+    acceptLoss: settings.acceptsLoss,
     acceptDivergence: settings.number("acceptDivergence"),
     refuseEntries: settings.numbers("refuseEntries"),
     skipCalls: settings.list("skipCalls") ?? program.skipCalls,

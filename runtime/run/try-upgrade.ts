@@ -1,7 +1,8 @@
 /**
  * `--try-upgrade`: fills a temporary store from a backup, and lets a real server upgrade it. So the verdict and its texts
- * are those of a deployment.
+ * are those of a deployment. With `--roll-back` it tries that instead.
  */
+
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -22,6 +23,7 @@ import { RowComparison } from "../service/inspection/row-comparison.ts";
 import { lineLogger } from "./line-logger.ts";
 import type { ProgramOptions } from "./options.ts";
 import { problemOf } from "./process-control.ts";
+import { machineForRollback } from "./roll-back.ts";
 import type { Settings } from "./settings.ts";
 import { guardUnreleased } from "./start-service.ts";
 import { isInconclusive, problemAfterStart, StoreCopy } from "./store-copy.ts";
@@ -41,28 +43,32 @@ export async function tryUpgrade(
   write: Print,
 ): Promise<string | undefined> {
   const print = (line: string) => write(visibleText(line));
-  const { version } = versionsOf(program.stateMachine);
+  const { asksForRollback } = settings;
+  const stateMachine = asksForRollback ? machineForRollback(program.stateMachine) : program.stateMachine;
+  const version = versionsOf(stateMachine).version - (asksForRollback ? 1 : 0);
+  const change = asksForRollback ? "rollback" : "upgrade";
   const copy = new StoreCopy("upgrade");
   let server: Server | undefined;
   try {
-    const options = checkServerOptions(copy.serverOptions(program, settings));
+    const options = checkServerOptions(copy.serverOptions({ ...program, stateMachine }, settings));
     guardUnreleased(program, lineLogger(settings, process.stderr));
     const state = await copyState(source, copy.directory, settings, print);
     describeState(state, print);
     // At today's time, the timers that were due since the backup would change rows too.
-    const started = new Server({ ...options, timeBehindMs: Math.max(0, Date.now() - state.takenAtUnixMs) });
+    const timeBehindMs = Math.max(0, Date.now() - state.takenAtUnixMs);
+    const started = new Server({ ...options, timeBehindMs, onlyRollsBack: asksForRollback });
     server = started;
     const rows = new RowComparison(join(copy.directory, "rows"), () => started.inspect());
     beforeLeading(options.engine, () => rows.recordBefore());
-    const problem = await upgrade(started, program.stateMachine, settings.acceptsLoss);
+    const problem = await activate(started, stateMachine, version, settings.acceptsLoss);
     if (problem !== undefined) return visibleText(problem);
     if (state.version === version)
-      throw new InvalidArgumentError(`${source} has version ${version} already, so there is no upgrade to try`);
+      throw new InvalidArgumentError(`${source} has version ${version} already, so there is no ${change} to try`);
     // Any upgrade passes on empty tables. The rows are probably in the later entries, so a pass would be misleading.
     if (rows.wasEmpty && state.laterCount > 0)
       throw new InvalidArgumentError(`the newest snapshot of ${source} has no rows yet: try a file of hawser backup`);
     for await (const line of rows.report()) print(line);
-    print(`The upgrade from version ${state.version} to ${version} passes with the state of entry ${state.index}.`);
+    print(`The ${change} from version ${state.version} to ${version} passes with the state of entry ${state.index}.`);
     return undefined;
   } finally {
     await server?.stop();
@@ -124,13 +130,17 @@ function beforeLeading(engine: ConsensusEngine, run: () => void): void {
     });
 }
 
-async function upgrade(server: Server, stateMachine: StateMachine, acceptLoss: boolean): Promise<string | undefined> {
+async function activate(
+  server: Server,
+  stateMachine: StateMachine,
+  version: number,
+  acceptLoss: boolean,
+): Promise<string | undefined> {
   try {
-    // The start activates the oldest version that the code has. Any later one waits for an operator.
+    // The start activates the oldest version that the code serves. Any later one waits for an operator.
     await server.start();
     const problem = await problemAfterStart(server, stateMachine);
-    const { version, newestVersion } = server.status();
-    if (problem === undefined && version !== newestVersion) await server.upgrade({ acceptLoss });
+    if (problem === undefined && server.status().version !== version) await server.upgrade({ version, acceptLoss });
     return problem;
   } catch (error) {
     if (isInconclusive(error)) throw error;

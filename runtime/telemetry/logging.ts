@@ -482,6 +482,11 @@ const serverLines: Lines<ServerReport> = {
     message: "a migration step changes no row: it must call put or, in the short form, return the row",
     fields: ({ step, rowsRead }) => ({ step, rowsRead }),
   },
+  versionBuilding: {
+    level: "info",
+    message: "the state of another version is being built, and commands wait",
+    fields: ({ version, doneRows, totalRows }) => ({ version, doneRows, totalRows }),
+  },
   indexBuilding: {
     level: "info",
     message: "an index is being built, and calls that read it wait",

@@ -151,8 +151,8 @@ export class TestLog {
   async change(change: VersionChange, waits: boolean): Promise<void> {
     const outcome = await this.#step(async () => {
       const earlier = waits ? await this.#migrate() : undefined;
-      const { replicated, stateMachine } = this.member;
-      const mode = migratorOf(stateMachine)?.system?.modeOf(replicated.service.version, change.to);
+      const { stateMachine } = this.member;
+      const mode = migratorOf(stateMachine)?.system?.modeOf(change.to);
       if (earlier && "error" in earlier && mode !== "Undo") return earlier;
       this.#awaitsMigration = waits;
       const begun = await this.#call({ type: "changeVersion", change });
@@ -286,7 +286,6 @@ export class TestLog {
 
   async #perform(request: MemberRequest): Promise<unknown> {
     const migrator = migratorOf(this.member.stateMachine);
-    if (request.type === "startDryRun") return migrator?.startDryRun(request.change);
     if (request.type === "remainingProblems") return migrator?.remainingProblems(request.version);
     if (request.type === "keepState") return "the source of the replay";
     // Every entry is applied before the next request, so a read barrier has nothing to wait for.

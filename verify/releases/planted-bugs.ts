@@ -14,7 +14,7 @@ function migrated(kind: "scale" | "enum", slot: string, skipsChanged = true): Pl
 
 /** Handlers of this kind read tables that a migration has yet to fill. */
 function unguarded(kind: string): Edit {
-  const original = "if (opensAll || dryRunMemory !== undefined) return undefined;";
+  const original = "if (opensAll || isDraft) return undefined;";
   const mutated = `${original}\nif (handler.kind === "${kind}") return undefined;`;
   return { file: "runtime/service/unfilled/unfilled-data.ts", original, mutated };
 }

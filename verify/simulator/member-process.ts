@@ -647,7 +647,7 @@ export class MemberProcess extends SimulatedProcess {
     else if (request.type === "readNotes") later(() => new Map(consensus.notes));
     else if (request.type === "postNote")
       later(() => consensus.notes.set(this.memberId, request.note), isCalm ? 1 : random.oneOf(1, 1, 2_000));
-    else if (request.type === "startDryRun") awaited(migrator.startDryRun(request.change));
+    else if (request.type === "completeIndexes" || request.type === "build") later(() => undefined);
     else if (request.type === "remainingProblems") awaited(migrator.remainingProblems(request.version));
     else if (request.type === "handOver") later(() => consensus.handOver(this));
     else if (request.type === "closeListener") later(() => this.#closeListener());

@@ -1,5 +1,4 @@
 import { hasMachineVersions } from "../replicated/format-features.ts";
-import type { MachineVersions } from "../replicated/machine-versions.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import type { AppliedEntry } from "../replicated/replicated-state.ts";
 import { identityIn } from "../replicated/store-identity.ts";
@@ -11,7 +10,7 @@ import type { MemberContext } from "./member-context.ts";
 import type { MemberNotes } from "./member-notes.ts";
 import { assertOwnService } from "./own-service.ts";
 import { outcomeOf, type Pending, type Procedure } from "./procedures.ts";
-import { divergence, incompatibilityOf } from "./release-rules.ts";
+import { appliedVersions, divergence, incompatibilityOf } from "./release-rules.ts";
 
 /**
  * Keeps a member from applying an entry in three cases: the member's code cannot run or read the entry, the entry belongs to
@@ -53,9 +52,10 @@ export class EntryGuard {
     const differing = divergence(member.replicated, entry);
     const error =
       (differing === undefined ? undefined : this.#diverged(differing, entry)) ??
-      this.#unable(entry, member.options.versions) ??
+      this.#unable(entry) ??
       (aheadCodeOf(member) !== undefined || entry.ahead !== undefined ? foreignEntryError(member, entry) : undefined) ??
-      this.#misread(entry);
+      this.#misread(entry) ??
+      (entry.service && this.#unbuildable(entry));
     if (error !== undefined) member.procedures.run(this.#refuse(entry, error));
     return error === undefined;
   }
@@ -123,8 +123,22 @@ export class EntryGuard {
     return undefined;
   }
 
-  #unable(entry: AppliedEntry, { oldestVersion, version }: MachineVersions): EngineError | undefined {
-    const objection = incompatibilityOf(this.#member.replicated, entry, this.#member.options.versions);
+  /** The leader has built this version, so the build fails only with other code. */
+  #unbuildable({ service, index }: AppliedEntry): EngineError | undefined {
+    const build = this.#member.replicated.builds.forRecords(service);
+    const problem = build?.finish();
+    if (build === undefined || problem === undefined) return undefined;
+    const text = `entry ${index} activates version ${build.to}, and this code cannot build it: ${problem.text}`;
+    const advice = "start the code that has made that change once, and stop it cleanly";
+    return new EngineError("ERR_STATE_MACHINE_VERSION", `${text}. To go on, ${advice}`, { cause: problem.cause });
+  }
+
+  #unable(entry: AppliedEntry): EngineError | undefined {
+    const { replicated, options } = this.#member;
+    const { oldestVersion, version } = options.versions;
+    // Most entries have a version that the member serves.
+    if (incompatibilityOf(replicated, entry, options.versions) === undefined) return undefined;
+    const objection = incompatibilityOf(replicated, entry, appliedVersions(options));
     if (objection === undefined) return undefined;
     if (objection.type === "restoring") {
       const advice = this.#member.options.engine.isSingleMember
@@ -133,7 +147,10 @@ export class EntryGuard {
       return new EngineError("ERR_RESTORE_UNFINISHED", `a restore into this store has not finished: ${advice}`);
     }
     const own = oldestVersion === version ? `version ${version}` : `the versions ${oldestVersion} to ${version}`;
-    const keep = `keep the former behaviour and set oldestVersion: ${objection.version} (in the short form, upgrade: "manual", unless the release needs a stop)`;
+    const keep =
+      objection.version >= (options.oldestKnownVersion ?? oldestVersion)
+        ? "repeat --roll-back if that was interrupted. This release needs a stop, whatever its options are"
+        : `keep the former behaviour and set oldestVersion: ${objection.version} (in the short form, upgrade: "manual", unless the release needs a stop)`;
     // The hawser that wrote format 1 stored no snapshot at a stop, and its programs may have a `version` of their own.
     const remedy =
       entry.format !== undefined && !hasMachineVersions(entry.format)

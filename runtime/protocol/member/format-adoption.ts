@@ -1,3 +1,4 @@
+import { hasBuilds } from "../replicated/format-features.ts";
 import { newestLogFormat } from "../replicated/log-formats.ts";
 import { migratorOf } from "../replicated/migrator.ts";
 import { textOfThrown } from "../shared/thrown-text.ts";
@@ -21,20 +22,21 @@ interface Obstacle {
   readonly text: string;
   /** When to try again. Without it, only a new process can do better. */
   readonly retryAfterMs?: number;
+  readonly awaitsMembers?: boolean;
 }
 
 /**
  * Switches the log to the newest format, whose rules are the safest. The previous release of hawser cannot read that format,
  * and no log goes back. So the leader waits until all members can read it, and first keeps a backup for that release.
  *
- * A change of version must have the same rules from its dry run to its last batch, so the switch never falls between them.
+ * A change of version must have the same rules from its build to its last batch, so the switch never falls between them.
  */
 export class FormatAdoption {
   /** Why this leader's last attempt has failed. */
   obstacle: string | undefined;
   readonly #parts: Parts;
   #attempt: Pending<Obstacle | undefined> | undefined;
-  /** Number of version changes between the start of their dry run and their record. */
+  /** Number of version changes between the start of their build and their record. */
   #changeCount = 0;
   #backupCount = 0;
 
@@ -88,9 +90,26 @@ export class FormatAdoption {
       throw new EngineError("ERR_MEMBERS_NOT_READY", `the log cannot get format ${newestLogFormat}: ${obstacle.text}`);
   }
 
-  /** Runs a change of version up to its record, in the newest format that can be had, and keeps that format meanwhile. */
-  *around<Result>(change: Procedure<Result>): Procedure<Result> {
-    yield* this.attempt();
+  /**
+   * Runs a change of version up to its record, in the newest format that can be had, and keeps that format meanwhile.
+   * Refuses a change that `needsBuild` while the log is held in an earlier format.
+   */
+  *around<Result>(change: Procedure<Result>, needsBuild: boolean): Procedure<Result> {
+    const { member } = this.#parts;
+    const { role, replicated } = member;
+    let obstacle = yield* this.attempt();
+    // The members of a stopped cluster get the new hawser one after the other.
+    while (needsBuild && obstacle?.awaitsMembers && member.role === role && !member.isStopping) {
+      yield* until(() => member.isStopping, member.now + POLL_MS);
+      obstacle = yield* this.attempt();
+    }
+    const { format } = replicated.service;
+    if (needsBuild && !hasBuilds(format)) {
+      member.assertLeader();
+      const need = `this change of version needs format ${newestLogFormat} of the log, which has format ${format}`;
+      const advice = obstacle === undefined ? START_FIRST_ADVICE : `It stays so, because ${obstacle.text}`;
+      throw new EngineError("ERR_STATE_MACHINE_VERSION", `${need}. ${advice}`);
+    }
     this.#changeCount += 1;
     try {
       return yield* change;
@@ -101,12 +120,12 @@ export class FormatAdoption {
 
   /**
    * Runs an upgrade without which this code cannot serve. If it is refused, the operator wants to start the former build,
-   * which may lack the newest format. So a dry run under the present rules comes before the switch.
+   * which may lack the newest format. So a trial comes before the switch.
    */
-  *atStart(dryRun: () => Procedure<unknown>, upgrade: Procedure<unknown>): Procedure {
+  *atStart(trial: () => Procedure<unknown>, upgrade: Procedure<unknown>): Procedure {
     const wouldSwitch = this.isDue && this.#parts.member.options.logFormatMax >= newestLogFormat;
     try {
-      if (wouldSwitch) yield* dryRun();
+      if (wouldSwitch) yield* trial();
       yield* upgrade;
     } catch (error) {
       if (!wouldSwitch || !(error instanceof EngineError) || error.code !== "ERR_STATE_MACHINE_VERSION") throw error;
@@ -150,7 +169,7 @@ export class FormatAdoption {
     const others = notes.isShared ? memberIds.filter((memberId) => !isReady(memberId)) : [];
     if (others.length > 0) {
       const text = `it waits until ${others.join(", ")} can read it: run this release of hawser on all members, without LOG_FORMAT_MAX`;
-      return { text, retryAfterMs: POLL_MS };
+      return { text, retryAfterMs: POLL_MS, awaitsMembers: true };
     }
     if (member.replicated.isRewriting || this.#changeCount > 0)
       return { text: "it waits for the end of a change of version", retryAfterMs: POLL_MS };
@@ -181,6 +200,8 @@ export class FormatAdoption {
 
 export const ROLLBACK_ADVICE: string = `A log never goes back to an earlier format: for an older hawser, restore the backup before-log-format-${newestLogFormat}, as UPGRADING.md says`;
 
+const START_FIRST_ADVICE =
+  "Start the active version with this hawser first, or use the hawser that has written the log";
 const BEFORE_SWITCH_ADVICE = `If the upgrade needs the rules of log format ${newestLogFormat}, first deploy the active version with this hawser`;
 const AFTER_SWITCH_ADVICE = `The log has got format ${newestLogFormat}: to go back, build the active version with this hawser, or restore the backup before-log-format-${newestLogFormat}`;
 const WITHOUT_BACKUP = `To go on with a backup of your own, run hawser upgrade --log-format ${newestLogFormat} --accept-loss`;

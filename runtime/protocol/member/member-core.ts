@@ -1,4 +1,6 @@
 import { activeVersionOf } from "../replicated/machine-versions.ts";
+import type { AppliedEntry } from "../replicated/replicated-state.ts";
+import type { VersionBuild } from "../replicated/version-builds.ts";
 import { ServerEndpoint } from "../server/server-endpoint.ts";
 import type { ServerEvent } from "../server/server-events.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
@@ -23,6 +25,7 @@ import { MemberContext } from "./member-context.ts";
 import type { Answers, MemberCall, MemberEffect, MemberEvent, MemberOptions, Phase } from "./member-events.ts";
 import { MemberNotes } from "./member-notes.ts";
 import { outcomeOf, type Procedure, until } from "./procedures.ts";
+import { incompatibilityOf } from "./release-rules.ts";
 import { ServiceTime } from "./service-time.ts";
 import { Snapshots } from "./snapshots.ts";
 import { VersionChanges } from "./version-changes.ts";
@@ -41,7 +44,7 @@ type SingleCall = Exclude<MemberCall, { readonly type: "query" }>;
  *
  * The engine chooses the leader, but `Leadership` decides when clients hear of it: only after the log has a version
  * that this code can run, and no sessions from before a restore. `VersionChanges` activates a version when all members
- * can run it and its dry run has passed. `FormatAdoption` switches the log to the newest format.
+ * can run it and its build has passed. `FormatAdoption` switches the log to the newest format.
  * `AdminCommands` proposes admin commands. `Snapshots` decides when the state is
  * stored, and `shutDownCleanly` how a member stops. `moveLeadership` transfers the leadership, and `LocalQueries`
  * answers the queries of the member's own gateway.
@@ -50,7 +53,7 @@ type SingleCall = Exclude<MemberCall, { readonly type: "query" }>;
  *
  * Invariants: (1) the phases follow each other: starting, serving, draining, stopped; (2) a call begins only while the
  * member serves; (3) a record enters the log only in the leadership that proposed it; (4) nothing with records of
- * sessions is proposed between the dry run of a version and its record; (5) a member that knows its state to be wrong
+ * sessions is proposed between the build of a version and its record; (5) a member that knows its state to be wrong
  * stores no snapshot and does not serve, if it has peers; (6) a stopped member still applies entries, but tells no
  * client and needs no timer.
  */
@@ -170,6 +173,13 @@ export class MemberCore {
     return first === Number.POSITIVE_INFINITY || this.#member.phase === "stopped" ? undefined : first;
   }
 
+  /** The build that a shell should advance before it delivers this entry, so that the entry does not block the process. */
+  buildBefore(entry: AppliedEntry): VersionBuild | undefined {
+    const { replicated, versions } = this.#member.options;
+    if (incompatibilityOf(replicated, entry, versions) !== undefined) return undefined;
+    return replicated.builds.forRecords(entry.service);
+  }
+
   /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
   step(event: MemberEvent, now: number): MemberEffect[] {
     const { member, commits } = this.#parts;
@@ -220,6 +230,7 @@ export class MemberCore {
         return;
       case "restoring":
         snapshots.isRestoring = true;
+        member.replicated.builds.discard();
         return;
       case "restored":
         this.#applier.restored(event.engineIndex);

@@ -3,10 +3,11 @@ import type { MemberId, QueryFailure, SessionId } from "../../../generated/proto
 import type { ZoneRules } from "../../../generated/tables/messages.ts";
 import type { LogFormat } from "../replicated/log-formats.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
-import type { DryRunInput, VersionChange, VersionDryRun } from "../replicated/migrator.ts";
+import type { VersionChange } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
 import type { StateMachine } from "../replicated/state-machine.ts";
 import type { AdminCommand, AdminCommandDone, JobTypesCommand, MigrationStep } from "../replicated/system-port.ts";
+import type { VersionBuild } from "../replicated/version-builds.ts";
 import type { DiskBudget } from "../server/disk-budget.ts";
 import type { HeapBudget } from "../server/heap-budget.ts";
 import type { Role, ServerEffect, ServerEndpointOptions, ServerEvent } from "../server/server-events.ts";
@@ -79,6 +80,9 @@ export interface MemberOptions extends MemberState {
   readonly snapshotBytesStretchMax?: number;
   readonly snapshotAtStop: boolean;
   readonly acceptDivergence?: number | undefined;
+  readonly acceptLoss?: boolean | undefined;
+  /** The oldest version that the code has, if `versions` leaves it out because a server must not answer calls in it. */
+  readonly oldestKnownVersion?: number | undefined;
 }
 
 /** A time zone database. */
@@ -156,10 +160,10 @@ export type MemberCall =
   /** Switches the log to the newest format now, or fails with the reason. */
   | { readonly type: "adoptFormat"; readonly keepsBackup: boolean }
   /**
-   * Does a dry run of a version and activates it, without a roll call, and without waiting for rows to be rewritten.
+   * Builds a version and activates it, without a roll call, and without waiting for rows to be rewritten.
    */
   | { readonly type: "changeVersion"; readonly change: VersionChange }
-  /** Does a dry run of a version, and changes nothing. */
+  /** Builds a version, and changes nothing. */
   | { readonly type: "tryVersion"; readonly version: number | undefined; readonly acceptsLoss: boolean }
   /** An admin command. `operator` is stored with it. */
   | { readonly type: "order"; readonly order: AdminCommand | JobTypesCommand; readonly operator: string }
@@ -180,7 +184,7 @@ export type MemberCall =
     }
   | { readonly type: "setTime"; readonly force: boolean };
 
-/** The entry of a change of version, or the last one that its dry run has seen. */
+/** The entry of a change of version, or the last one that its trial has seen. */
 export interface Upgraded {
   readonly index: number;
   readonly version: number;
@@ -253,7 +257,10 @@ export type MemberRequest =
   | { readonly type: "closeListener" }
   | { readonly type: "isCopy" }
   | { readonly type: "adoptLocation" }
-  | { readonly type: "startDryRun"; readonly change: DryRunInput }
+  /** Build the indexes that a change between these versions needs. The core does any rest at once. */
+  | { readonly type: "completeIndexes"; readonly from: number; readonly to: number }
+  /** Advance the build until it is over, while other events go on. The core does any rest at once. */
+  | { readonly type: "build"; readonly build: VersionBuild }
   | { readonly type: "remainingProblems"; readonly version: number };
 
 /** The results of the requests that have one. */
@@ -264,7 +271,6 @@ export interface Results {
   readonly keepState: string;
   readonly handOver: MemberId | undefined;
   readonly invite: MemberId | undefined;
-  readonly startDryRun: VersionDryRun;
   readonly remainingProblems: readonly string[];
 }
 

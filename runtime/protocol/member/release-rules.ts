@@ -1,7 +1,9 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
+import { hasBuilds } from "../replicated/format-features.ts";
 import { type LogFormat, laterFormat, oldestWrittenFormat } from "../replicated/log-formats.ts";
 import type { MachineVersions } from "../replicated/machine-versions.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
+import type { MemberOptions } from "./member-events.ts";
 
 /** What an entry has besides its time and the records of sessions. */
 export type EntryHead = Pick<AppliedEntry, "check" | "service"> & { readonly format: LogFormat };
@@ -47,6 +49,12 @@ function headWithoutLimits(
   // An earlier format cannot name the format that the log switches to.
   const { format } = service?.findLast((record) => record.type === "Format") ?? state;
   return { format: laterFormat(format as LogFormat, oldestWrittenFormat), check, service };
+}
+
+/** The versions in which a member applies entries. Before format 6, code also served those that precede its migrations. */
+export function appliedVersions({ replicated, versions, oldestKnownVersion }: MemberOptions): MachineVersions {
+  if (hasBuilds(replicated.service.format) || oldestKnownVersion === undefined) return versions;
+  return { ...versions, oldestVersion: oldestKnownVersion };
 }
 
 /** Returns why a member with these versions cannot run an entry, regardless of the entry's outcome check. */

@@ -1,14 +1,9 @@
-import type { MigrationMode, ServiceRecord } from "../../../generated/log/messages.ts";
+import type { BuildInputs, ServiceRecord } from "../../../generated/log/messages.ts";
+import { hasBuilds } from "../replicated/format-features.ts";
 import { activeVersionOf, isVersion } from "../replicated/machine-versions.ts";
-import {
-  FOR_ROLLBACK,
-  type Migrator,
-  migratorOf,
-  REWRITE_TIMER,
-  type VersionChange,
-  type VersionDryRun,
-} from "../replicated/migrator.ts";
+import { FOR_ROLLBACK, type Migrator, migratorOf, REWRITE_TIMER, type VersionChange } from "../replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
+import type { VersionBuild } from "../replicated/version-builds.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
 import { ROLL_BACK_COMMAND } from "../shared/snapshot-advice.ts";
 import { textOfThrown } from "../shared/thrown-text.ts";
@@ -24,14 +19,7 @@ import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts"
 import { ABSENT_AFTER_MS, callRoll, canRun, refuseNewer, refuseUnless, refuseWithoutNotes } from "./roll-call.ts";
 import type { ServiceTime } from "./service-time.ts";
 import type { Snapshots } from "./snapshots.ts";
-import {
-  DRY_RUN_STARTS,
-  dryRunContext,
-  pauseAfter,
-  type Refusal,
-  refusalOfStart,
-  refusalOfVersion,
-} from "./version-dry-run.ts";
+import { DRY_RUN_STARTS, pauseAfter, type Refusal, refusalOfStart } from "./version-dry-run.ts";
 
 /** The parts of a member that a change of version needs. */
 export interface ChangingParts {
@@ -44,8 +32,15 @@ export interface ChangingParts {
   readonly formats: FormatAdoption;
 }
 
+type VersionRecord = ServiceRecord & { readonly type: "Version" };
+
+interface Built {
+  readonly build: VersionBuild;
+  readonly inputs: BuildInputs;
+}
+
 /**
- * Runs upgrades and rollbacks: asks all members whether they can run the version, does a dry run before proposing it,
+ * Runs upgrades and rollbacks: asks all members whether they can run the version, builds it before proposing it,
  * and tracks it until all rows are rewritten.
  */
 export class VersionChanges {
@@ -122,13 +117,13 @@ export class VersionChanges {
     throw errorOf({ text, cause: thrown?.error });
   }
 
-  /** Does a dry run only, and throws the `EngineError` that `upgrade` would throw after its dry run. */
+  /** Builds a version and discards it. Throws the `EngineError` that `upgrade` would throw after its build. */
   *try(call: MemberCall & { readonly type: "tryVersion" }): Procedure<Answers["tryVersion"]> {
     const to = this.#runnable(call.version);
     if (this.#migrator === undefined) throw new InvalidArgumentError("only a service supports a dry run");
     yield* this.#earlierChange(to);
     const change = { to, acceptsLoss: call.acceptsLoss, mode: this.#modeOf(to) };
-    return yield* this.#withDryRun(change, undefined);
+    return yield* this.#withBuild(change, undefined);
   }
 
   /** Activates the oldest version that this code has. */
@@ -139,14 +134,14 @@ export class VersionChanges {
     // if they return with old code.
     const roll = yield* callRoll(this.#parts, version, ABSENT_AFTER_MS);
     refuseUnless({ ...roll, silent: [] }, `version ${version}`);
-    const change = { to: version, acceptsLoss: false };
-    const dryRun = () => this.#withDryRun({ ...change, mode: this.#modeOf(version) }, undefined);
-    yield* this.#parts.formats.atStart(dryRun, this.#activate(change));
+    const change = { to: version, acceptsLoss: this.#member.options.acceptLoss === true };
+    const trial = () => this.#withBuild({ ...change, mode: this.#modeOf(version) }, undefined);
+    yield* this.#parts.formats.atStart(trial, this.#activate(change));
     this.#follow();
   }
 
   /**
-   * Throws `EngineError`, and changes nothing, if the dry run fails. Without `mayBatch` a rollback is complete at once, which
+   * Throws `EngineError`, and changes nothing, if the build fails. Without `mayBatch` a rollback is complete at once, which
    * `hawser/testing` needs because further entries would move its clock.
    */
   *change({ to, acceptsLoss }: VersionChange, mayBatch = false): Procedure<Upgraded> {
@@ -154,7 +149,7 @@ export class VersionChanges {
     const isRollback = this.#migrator !== undefined && to < this.#member.replicated.service.version;
     const batches = mayBatch && isRollback && { isInBatches: true };
     const record = { type: "Version", version: to, ...(change.mode && { mode: change.mode }), ...batches } as const;
-    const upgraded = yield* this.#withDryRun(change, record);
+    const upgraded = yield* this.#withBuild(change, record);
     for (const { name: step, rowsRead, rowsChanged } of upgraded.steps ?? [])
       if (rowsRead > 0 && rowsChanged === 0) this.#member.report({ type: "migrationStepIdle", step, rowsRead });
     return upgraded;
@@ -195,7 +190,9 @@ export class VersionChanges {
     const version = wanted ?? newest;
     if (!isVersion(version) || !canRun(abilities, version)) {
       const own = oldestVersion === newest ? `only version ${newest}` : `the versions ${oldestVersion} to ${newest}`;
-      const canRollBack = version === newest - 1 && version > 0 && FOR_ROLLBACK in this.#member.options.stateMachine;
+      const { stateMachine, oldestKnownVersion = newest } = this.#member.options;
+      const canRollBack =
+        version === newest - 1 && version > 0 && (FOR_ROLLBACK in stateMachine || oldestKnownVersion < newest);
       const advice = canRollBack ? `. To go back, ${ROLL_BACK_COMMAND}` : "";
       throw new InvalidArgumentError(`this member cannot run version ${version}: its code supports ${own}${advice}`);
     }
@@ -203,86 +200,113 @@ export class VersionChanges {
     return version;
   }
 
-  #modeOf(to: number): MigrationMode | undefined {
-    const { appliedIndex, service } = this.#member.replicated;
-    return appliedIndex === 0 ? undefined : this.#migrator?.system?.modeOf(service.version, to);
+  #modeOf(to: number): VersionChange["mode"] {
+    return this.#member.replicated.appliedIndex === 0 ? undefined : this.#migrator?.system?.modeOf(to);
   }
 
-  /** Does the dry run, and proposes the record if there is one. */
-  *#withDryRun(change: VersionChange, record: ServiceRecord | undefined): Procedure<Upgraded> {
+  /** The migrator, if activating this version changes the state of a service. */
+  #migratorFor(to: number): Migrator | undefined {
+    const { appliedIndex, service } = this.#member.replicated;
+    return appliedIndex > 0 && service.version !== to ? this.#migrator : undefined;
+  }
+
+  *#activate(change: VersionChange): Procedure<Upgraded> {
+    const { member, formats, commits, snapshots } = this.#parts;
+    const { to } = change;
+    const from = member.replicated.service.version;
+    const migrator = this.#modeOf(to) === undefined ? this.#migratorFor(to) : undefined;
+    const upgraded = yield* formats.around(this.change(change, true), migrator?.needsBuild(from, to) === true);
+    const { index } = upgraded;
+    member.report({ type: "versionChanged", index, version: to });
+    if (to > from && migrator?.runsCode(from, to)) {
+      // The next entry carries this one's outcome check, so a replay notices edited code. After the snapshot none is needed.
+      yield* commits.commit();
+      // A failure is reported, and the log still has everything.
+      yield* outcomeOf(snapshots.saveAnswered(index));
+    }
+    // Older code can start only from a snapshot after the last entry of the newer version.
+    if (to < from && !member.replicated.isRewriting) yield* snapshots.saveAnswered(index);
+    return upgraded;
+  }
+
+  /** Builds the version while commands wait, and proposes the record if there is one. */
+  *#withBuild(change: VersionChange, record: VersionRecord | undefined): Procedure<Upgraded> {
     const { heap } = this.#member.options;
+    const from = this.#member.replicated.service.version;
+    // Commands go on meanwhile.
+    if (this.#migratorFor(change.to)) yield* this.#member.ask({ type: "completeIndexes", from, to: change.to });
     const forgetCollections = heap?.budget.markCollections();
-    // The dry run checks most rows while the service keeps serving.
-    const dryRun = yield* this.#startDryRun(change);
     try {
-      return yield* this.#parts.commits.alone(this.#afterDryRun(change, dryRun, record));
+      return yield* this.#parts.commits.alone(this.#buildAndPropose(change, record));
     } finally {
-      dryRun?.release?.();
       heap?.changed();
       forgetCollections?.();
     }
   }
 
-  *#startDryRun(change: VersionChange): Procedure<VersionDryRun | undefined> {
-    const { member, entries, time } = this.#parts;
-    const { replicated } = member;
-    if (!this.#needsDryRun(change)) return undefined;
-    const context = dryRunContext({ replicated, limits: entries.limits }, change.to, time.read());
-    const kept = replicated.storedMessages(context.atUnixMs);
-    const heap = member.options.heap?.budget.forDryRun;
-    return yield* member.ask({
-      type: "startDryRun",
-      change: { ...change, from: replicated.service.version, context, kept, heap },
-    });
-  }
-
-  #needsDryRun({ to }: VersionChange): boolean {
-    const { appliedIndex, service } = this.#member.replicated;
-    return this.#migrator !== undefined && appliedIndex > 0 && service.version !== to;
-  }
-
-  *#activate(change: VersionChange): Procedure<Upgraded> {
-    const isBack = change.to < this.#member.replicated.service.version;
-    const upgraded = yield* this.#parts.formats.around(this.change(change, true));
-    const { index } = upgraded;
-    this.#member.report({ type: "versionChanged", index, version: change.to });
-    // The next entry carries this one's outcome check. Without it, a replay would not notice an edited conversion.
-    if (!isBack && this.#migrator?.hasConversions) yield* this.#parts.commits.commit();
-    // Older code can start only from a snapshot after the last entry of the newer version.
-    if (isBack && !this.#member.replicated.isRewriting) yield* this.#parts.snapshots.saveAnswered(index);
-    return upgraded;
-  }
-
-  /** Finishes the dry run, and proposes the record if there is one. */
-  *#afterDryRun(
-    change: VersionChange,
-    begun: VersionDryRun | undefined,
-    record: ServiceRecord | undefined,
-  ): Procedure<Upgraded> {
-    const { member, commits, entries, time } = this.#parts;
+  *#buildAndPropose(change: VersionChange, record: VersionRecord | undefined): Procedure<Upgraded> {
+    const { member, commits } = this.#parts;
     const { replicated, engine } = member.options;
+    const { to } = change;
     yield* member.ask({ type: "readBarrier" });
     if (replicated.service.isRetired)
       throw new InvalidArgumentError(
         "the service has moved, and its final backup must not change: upgrade the new store",
       );
     if (record !== undefined) this.#completion = undefined;
-    const dryRun = this.#needsDryRun(change) ? (begun ?? (yield* this.#startDryRun(change))) : undefined;
-    const announces = dryRun !== undefined && engine.expectsPauses === true && engine.hasNotes === true;
+    const migrator = this.#migratorFor(to);
+    if (migrator === undefined) {
+      if (record !== undefined) yield* keepStateBefore(this.#parts, change);
+      return { index: record === undefined ? replicated.appliedIndex : yield* commits.commit(record), version: to };
+    }
+    const announces = engine.expectsPauses === true && engine.hasNotes === true;
+    let built: Built | undefined;
     try {
       if (announces) yield* commits.commit(...DRY_RUN_STARTS);
-      const refusal =
-        dryRun && refusalOfVersion(dryRun, { replicated, limits: entries.limits }, change.to, time.read());
-      // The change itself needs the heap that the copies take.
-      dryRun?.release?.();
-      if (refusal !== undefined) throw errorOf(refusal);
-      if (record !== undefined) yield* keepStateBefore(this.#parts, change);
-      const index = record === undefined ? replicated.appliedIndex : yield* commits.commit(record);
-      return { index, version: change.to, ...(dryRun?.steps.length && { steps: dryRun.steps }) };
+      // The ids and limits that handlers get must be those of this leader.
+      else if (record !== undefined && migrator.runsCode(replicated.service.version, to)) yield* commits.commit();
+      built = yield* this.#build(change);
+      const { steps } = built.build;
+      const outcome = { version: to, ...(steps.length > 0 && { steps }) };
+      if (record === undefined) return { index: replicated.appliedIndex, ...outcome };
+      yield* keepStateBefore(this.#parts, change);
+      if (!built.build.isCurrent) built = yield* this.#build(change);
+      const isBuilt = hasBuilds(replicated.service.format) && change.mode === undefined;
+      if (!isBuilt) built.build.discard();
+      return { index: yield* commits.commit(isBuilt ? { ...record, build: built.inputs } : record), ...outcome };
     } finally {
-      dryRun?.release?.();
+      built?.build.discard();
       // Any further entry ends the pause.
       if (announces) yield* outcomeOf(commits.commit());
+    }
+  }
+
+  /** Returns a build that has passed its checks on the present state. */
+  *#build({ to, ...choices }: VersionChange): Procedure<Built> {
+    const { member, time } = this.#parts;
+    const { role, replicated, options } = member;
+    const from = replicated.service.version;
+    for (;;) {
+      const inputs = { at: time.read(), index: replicated.appliedIndex + 1, seed: options.newSeed() };
+      const build = replicated.builds.begin(to, inputs, {
+        ...choices,
+        kept: replicated.storedMessages(inputs.at),
+        logFormat: replicated.service.format,
+        tablesBytesMax: replicated.limits.own.tablesBytesMax,
+        heap: options.heap?.budget.forBuild,
+        diskRoomBytes: options.disk?.budget.roomBytes ?? Number.POSITIVE_INFINITY,
+      });
+      const outcome = yield* outcomeOf(member.ask({ type: "build", build }));
+      const isOver = member.role !== role || member.phase === "stopped";
+      const problem = "error" in outcome || isOver ? undefined : build.finish();
+      const { isCurrent } = build;
+      if ("value" in outcome && !isOver && isCurrent && problem === undefined) return { build, inputs };
+      build.discard();
+      if ("error" in outcome) throw outcome.error;
+      if (isOver) throw new UnavailableError(`this member has stopped leading while it built version ${to}`);
+      const start = `version ${to} cannot be activated, so version ${from} stays active`;
+      if (isCurrent && problem !== undefined) throw errorOf({ ...problem, text: `${start}: ${problem.text}` });
+      // An entry with new limits has come meanwhile, which other members would build with.
     }
   }
 

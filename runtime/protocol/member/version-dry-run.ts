@@ -1,60 +1,14 @@
 import type { ServiceRecord } from "../../../generated/log/messages.ts";
-import { type Migrator, REWRITE_TIMER, type VersionDryRun } from "../replicated/migrator.ts";
+import { type Migrator, REWRITE_TIMER } from "../replicated/migrator.ts";
 import type { AppliedEntry, ReplicatedState } from "../replicated/replicated-state.ts";
-import type { ApplyContext } from "../replicated/state-machine.ts";
 import { timerBytes } from "../replicated/timer-table.ts";
-import type { LeaderLimits, LimitRule } from "../server/limit-rules.ts";
+import type { LimitRule } from "../server/limit-rules.ts";
 
 /** Why a version cannot be activated, or a server cannot start. */
 export interface Refusal {
   readonly text: string;
   /** What the state machine has thrown. */
   readonly cause?: unknown;
-}
-
-interface DryRunParts {
-  readonly replicated: ReplicatedState;
-  readonly limits: LeaderLimits;
-}
-
-/** The context that handlers would get at a change to this version. */
-export function dryRunContext({ replicated, limits }: DryRunParts, version: number, atUnixMs: number): ApplyContext {
-  return replicated.dryRunContext(
-    version,
-    limits.of({ records: [], service: [{ type: "Version", version }] }),
-    atUnixMs,
-  );
-}
-
-/**
- * Finishes the dry run of a version on the current replicated state. Once the record `Version` is in the log, the former
- * code can no longer start. So a leader proposes the record only after this dry run, and proposes nothing in between.
- */
-export function refusalOfVersion(
-  dryRun: VersionDryRun,
-  parts: DryRunParts,
-  version: number,
-  atUnixMs: number,
-): Refusal | undefined {
-  const { replicated } = parts;
-  const from = replicated.service.version;
-  const start = `version ${version} cannot be activated, so version ${from} stays active`;
-  const context = dryRunContext(parts, version, atUnixMs);
-  const { tablesBytesMax } = replicated.limits.own;
-  try {
-    const { isRewriting } = replicated;
-    const problems = dryRun.finish({
-      from,
-      isRewriting,
-      context,
-      kept: replicated.storedMessages(atUnixMs),
-      tablesBytesMax,
-    });
-    return problems.length === 0 ? undefined : { text: `${start}: ${problems.join(". Also, ")}` };
-  } catch (error) {
-    const { message, cause } = error as Error;
-    return { text: `${start}: ${message}`, cause: cause ?? error };
-  }
 }
 
 /** Says why this code must not serve the store in its current version; `undefined` if it may. */

@@ -1,4 +1,4 @@
-import type { MigrationMode, SkippedInput } from "../../../generated/log/messages.ts";
+import type { ServiceRecord, SkippedInput } from "../../../generated/log/messages.ts";
 import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { copyOut } from "../shared/own-bytes.ts";
 import { readableError, refusalOf } from "../shared/refusal.ts";
@@ -40,11 +40,16 @@ export class MachineEvents {
     );
   }
 
-  versionChanged(from: number, migrationMode: MigrationMode | undefined, isInBatches: boolean | undefined): void {
+  versionChanged(from: number, { mode, isInBatches, build }: ServiceRecord & { readonly type: "Version" }): void {
     this.#notify({ event: "versionChanged" }, undefined, (context) =>
       this.#machine.versionChanged?.(
         from,
-        Object.assign(context, migrationMode && { migrationMode }, isInBatches && { isInBatches }),
+        Object.assign(
+          context,
+          mode && { migrationMode: mode },
+          isInBatches && { isInBatches },
+          build && { isBuilt: true },
+        ),
       ),
     );
   }

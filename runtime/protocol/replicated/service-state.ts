@@ -1,7 +1,7 @@
 import type { EpochStart, KeyRollback, SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EPOCHS_MAX } from "../shared/history.ts";
 import { hasCursorSecret, hasFormatRecord, hasServiceState } from "./format-features.ts";
-import { formatOfSnapshot, type LogFormat, laterFormat } from "./log-formats.ts";
+import { formatOfSnapshot, type LogFormat, newestLogFormat } from "./log-formats.ts";
 import { OutcomeChecks } from "./outcome-checks.ts";
 import { identityIn, identityValues, type StoreIdentity } from "./store-identity.ts";
 
@@ -69,13 +69,11 @@ export class ServiceState {
     return from <= index && index <= to ? version : 0;
   }
 
-  /**
-   * @internal For a dry run: a state in which a call gets the id and the version that it would get at the change to
-   * this version.
-   */
-  forDryRun(version: number): ServiceState {
+  /** @internal A state in which the calls of a build get their ids and their version. */
+  forBuild(version: number): ServiceState {
     const state = new ServiceState();
-    state.setFormat(laterFormat(this.format, 2));
+    state.setFormat(newestLogFormat);
+    state.limits = this.limits;
     state.#lastId = this.#lastId;
     state.version = version;
     return state;

@@ -21,9 +21,5 @@ export function storedMessages({ work, timers, keys }: KeepingParts, nowUnixMs: 
     keys: () => keys.live(nowUnixMs),
     nowUnixMs,
     lastExpiries: keys.lastExpiries,
-    watchKeys(listener) {
-      keys.watchers.add(listener);
-      return () => keys.watchers.delete(listener);
-    },
   };
 }

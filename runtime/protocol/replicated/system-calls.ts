@@ -71,6 +71,8 @@ export interface WithSystemCalls {
   readonly dueAtUnixMs?: number;
   /** Only in `versionChanged`. */
   readonly migrationMode?: MigrationMode | undefined;
+  /** Set at a change of version whose tables a build has just replaced. */
+  readonly isBuilt?: boolean | undefined;
   /** Only in `versionChanged`: the field of the record `Version`. */
   readonly isInBatches?: boolean;
   /** Only in `workDone` and `workFailed`. */

@@ -28,7 +28,7 @@ export class IndexBuilder {
   error: unknown;
   readonly #indexes: IndexPort;
   readonly #member: BuildingMember;
-  /** The indexes for which an entry or a dry run waits. They are built first. */
+  /** The indexes for which an entry or a change of version waits. They are built first. */
   readonly #awaited = new WeakSet<UnbuiltIndex>();
   /** The builds whose end is not reported yet. A snapshot may replace them before that. */
   #reported: readonly UnbuiltIndex[] = [];
@@ -56,7 +56,7 @@ export class IndexBuilder {
     return needed().length === 0 ? undefined : this.#waitFor(needed);
   }
 
-  beforeDryRun(from: number, to: number): Promise<void> {
+  beforeBuild(from: number, to: number): Promise<void> {
     return this.#waitFor(() => this.#indexes.neededByChange(from, to));
   }
 

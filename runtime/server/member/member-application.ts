@@ -1,14 +1,23 @@
 import type { Member } from "../../../generated/protocol/messages.ts";
 import type { AccessReviews } from "../../access/access-reviews.ts";
-import type { Application, Entry, Leadership, SnapshotRef } from "../../engine/consensus.ts";
+import {
+  type Application,
+  type Entry,
+  type Leadership,
+  type SnapshotRef,
+  UnavailableError,
+} from "../../engine/consensus.ts";
 import { checkDelivery, isEmptyEntry, readLogEntry } from "../../engine/log-reading.ts";
 import type { MemberCore } from "../../protocol/member/member-core.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
 import { readNotes, wantedIndex } from "../../protocol/member/member-notes.ts";
 import { hasServiceState } from "../../protocol/replicated/format-features.ts";
+import type { VersionBuild } from "../../protocol/replicated/version-builds.ts";
 import { type Deferred, deferred } from "../../shell/deferred.ts";
 import { inNextTurn } from "../../shell/next-turn.ts";
+import { BatchPauses, TimeSlice } from "../../shell/time-slice.ts";
 import { OwnershipError } from "../archive/owner-refusals.ts";
+import { limits } from "../limits.ts";
 import type { CommitProblems } from "../monitoring/commit-problems.ts";
 import type { LoadProgressMonitor } from "../monitoring/load-progress.ts";
 import { isLedByStranger } from "../monitoring/server-status.ts";
@@ -92,6 +101,33 @@ export class MemberApplication {
     };
   }
 
+  /** Runs a build in slices of time, between which the member answers probes and queries. Rejects if the member stops. */
+  async build(build: VersionBuild): Promise<void> {
+    const { options, core, storage, loading } = this.#parts;
+    const pauses = new BatchPauses();
+    let reportDueAt = performance.now() + limits.buildProgressEveryMs;
+    try {
+      for (;;) {
+        await storage?.ready();
+        if (core.phase === "stopped")
+          throw new UnavailableError(`the server has stopped while it built version ${build.to}`);
+        const slice = new TimeSlice(limits.buildSliceMs);
+        do if (build.advance()) return;
+        while (!slice.isOver);
+        // A start must not look stalled, and a member that serves must not look as if it started.
+        if (core.phase === "starting") loading.advanced({ step: "upgrading" });
+        if (performance.now() >= reportDueAt) {
+          options.onReport({ type: "versionBuilding", version: build.to, ...build.progress });
+          reportDueAt = performance.now() + limits.buildProgressEveryMs;
+        }
+        await pauses.afterBatch();
+      }
+    } catch (error) {
+      build.discard();
+      throw error;
+    }
+  }
+
   #roleChanged(role: Leadership): void {
     const { options, state, storage, supervision, commitProblems, backups } = this.#parts;
     const error = role.role === "leader" ? (storage?.wrongLog() ?? backups.shipper?.guard.refusalAtStart()) : undefined;
@@ -138,8 +174,15 @@ export class MemberApplication {
   }
 
   #applyNow(stored: Entry): void | Promise<void> {
-    const { options, state, core, reader, supervision, storage, loading, backups } = this.#parts;
-    const { entry, payload } = supervision.prepare(stored, core.indexBase);
+    const { core, supervision } = this.#parts;
+    const prepared = supervision.prepare(stored, core.indexBase);
+    const build = prepared.entry.service && core.buildBefore(prepared.entry);
+    if (build === undefined) return this.#deliver(stored, prepared);
+    return this.build(build).then(() => this.#deliver(stored, prepared));
+  }
+
+  #deliver(stored: Entry, { entry, payload }: ReturnType<Supervision["prepare"]>): void | Promise<void> {
+    const { options, state, core, reader, storage, loading, backups } = this.#parts;
     const ship = backups.shipper?.applying(payload);
     const tracing = this.#parts.telemetry?.tracing;
     tracing?.applying(entry.index, entry.records);

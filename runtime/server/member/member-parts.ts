@@ -5,7 +5,7 @@ import { Gate } from "../../access/gate.ts";
 import { clientConnectionsMax, decodedBytesMax } from "../../network/peer-heap.ts";
 import { MemberCore } from "../../protocol/member/member-core.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
-import { migratorOf } from "../../protocol/replicated/migrator.ts";
+import { migratorOf, oldestServed } from "../../protocol/replicated/migrator.ts";
 import type { ServerEndpoint } from "../../protocol/server/server-endpoint.ts";
 import { inMicrotask } from "../../shell/next-turn.ts";
 import { ownZones } from "../../shell/zone-rules.ts";
@@ -191,9 +191,12 @@ export class MemberParts {
   #newCore(): MemberCore {
     const { options, storage, gatewayAccess } = this;
     const { engine } = options;
+    const { stateMachine, versions } = this.state;
     return new MemberCore({
       ...options,
       ...this.state,
+      versions: options.onlyRollsBack ? versions : { ...versions, oldestVersion: oldestServed(stateMachine, versions) },
+      oldestKnownVersion: versions.oldestVersion,
       limits: options.limits.member,
       memberIds: () => this.members.map(({ memberId }) => memberId),
       heap: this.heap,

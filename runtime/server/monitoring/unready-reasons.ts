@@ -64,6 +64,7 @@ const STEPS: Readonly<Record<Loading["step"], string>> = {
   checking: "checks a snapshot",
   restoring: "restores a snapshot",
   replaying: "applies the log",
+  upgrading: "builds the state of its version",
 };
 
 const PHASES: Readonly<Record<Exclude<ServerStatus["phase"], "serving">, string>> = {

@@ -94,6 +94,10 @@ export class HandlerTable {
     return this.#steps.get(`migrations.${version}.${way}.${table}`);
   }
 
+  traitsOf(step: Handler): StepTraits {
+    return stepTraits.get(Object(step.holder()?.[step.name])) ?? {};
+  }
+
   #addSection(kind: HandlerKind, section: string, names: readonly string[]): ByName {
     const holder = () => this.#given[section];
     return new Map(names.map((name) => [name, this.#add(kind, `${section}.${name}`, name, holder)]));
@@ -111,7 +115,7 @@ export class HandlerTable {
         const holder = () => migration?.[way];
         for (const [table, step] of Object.entries(holder() ?? {})) {
           const place = `migrations.${version}.${way}.${table}`;
-          this.#steps.set(place, this.#add("migration", stepNames.get(Object(step)) ?? place, table, holder));
+          this.#steps.set(place, this.#add("migration", stepTraits.get(Object(step))?.name ?? place, table, holder));
         }
       }
     }
@@ -126,10 +130,23 @@ export class HandlerTable {
   }
 }
 
-/** Gives a migration step the name under which its author knows it, if that is not its place in `migrations`. */
-export function namedStep<Step extends object>(name: string, step: Step): Step {
-  stepNames.set(step, name);
+/** What the short form knows of a migration step. */
+export interface StepTraits {
+  /** The name under which its author knows it. */
+  readonly name?: string;
+  /** Whether its result is the new row, or `null` for none. */
+  readonly returnsRow?: boolean;
+  /** The tables and the `table.field` that it fills. If absent, it fills all that its release adds to its table. */
+  readonly fills?: readonly string[] | undefined;
+  /** Whether its rows may have an enum value that its release replaces. */
+  readonly replacesValues?: boolean;
+  /** Whether it follows from the schema, and has no author. */
+  readonly isImplicit?: boolean;
+}
+
+export function withTraits<Step extends object>(step: Step, traits: StepTraits): Step {
+  stepTraits.set(step, traits);
   return step;
 }
 
-const stepNames = new WeakMap<object, string>();
+const stepTraits = new WeakMap<object, StepTraits>();

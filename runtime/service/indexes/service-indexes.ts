@@ -1,5 +1,5 @@
 import type { IndexPort } from "../../protocol/replicated/index-port.ts";
-import { migrationStepsOf } from "../system/migration-steps.ts";
+import { runsCode } from "../build/plan.ts";
 import type { Transactions } from "../transactions/transactions.ts";
 import type { IndexBuild } from "./index-build.ts";
 
@@ -25,10 +25,8 @@ export class ServiceIndexes implements IndexPort {
   neededByChange(from: number, to: number): readonly IndexBuild[] {
     if (this.unbuilt.length === 0) return [];
     const { code, database, system } = this.#current.calls;
-    const runsHandlers =
-      code.handlers.versionChanged !== undefined ||
-      system.migrations.isPassing ||
-      migrationStepsOf(code, from, to).length > 0;
+    // A rollback rewrites each table whose fields have changed.
+    const runsHandlers = to < from || system.migrations.isPassing || runsCode(code, from, to);
     const unique = database.stored.flatMap(({ uniques, indexes }) => uniques.map(({ name }) => indexes.get(name)));
     return this.unbuilt.filter(({ order }) => runsHandlers || unique.includes(order));
   }

@@ -2,6 +2,7 @@ import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
 import { tooNewMessageIn } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { ownError } from "../../protocol/shared/own-errors.ts";
 import { withRefusal } from "../../protocol/shared/refusal.ts";
+import { lacksFieldOf } from "../../protocol/shared/removed-fields.ts";
 import { converted } from "../../wire/json/converted-values.ts";
 import { WireError } from "../../wire/wire-error.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
@@ -137,12 +138,18 @@ export class ServiceMessages {
     return attempt(() => (this.codec(family).unconverted ?? this.codec(family)).decode(frame));
   }
 
-  /** A stored answer for a caller of this version. Only the service can convert it, so it does that for a newer caller too. */
+  /**
+   * A stored answer for a caller of this version; `undefined` if it would need a conversion, or has a field that this version
+   * has replaced. An answer must never change, whereas a conversion can be edited, and a fallback is not the true value.
+   */
   storedAnswer(frame: Uint8Array, version: number): Uint8Array | undefined {
     const given = this.asWritten("result", frame);
-    if (given === undefined || !isConverted(this.#definition, "result", given.message.type, given.version, version))
-      return this.atMost("result", frame, version);
-    return attempt(() => this.#encode("result", this.codec("result").decode(frame).message, version));
+    if (given === undefined) return undefined;
+    const { type } = given.message;
+    const [older, newer] = [Math.min(given.version, version), Math.max(given.version, version)];
+    const isReplaced = lacksFieldOf(given.version, version, this.#definition.removedFields?.result?.[type]);
+    if (isReplaced || isConverted(this.#definition, "result", type, older, newer)) return undefined;
+    return this.atMost("result", frame, version);
   }
 
   /**

@@ -1,3 +1,4 @@
+import { hasCommonRules } from "../../protocol/replicated/format-features.ts";
 import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type {
@@ -11,11 +12,12 @@ import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts"
 import type { Handler } from "../calls/handler-table.ts";
 import { migrationStepsOf } from "../system/migration-steps.ts";
 import { reject } from "../system/system-jobs.ts";
+import type { Database } from "../tables/database.ts";
 import type { JobResult, ServiceEvents } from "../transactions/service-events.ts";
 import { timerNamed } from "../transactions/timer-names.ts";
 import type { Transactions } from "../transactions/transactions.ts";
 import { rewriteRows } from "./row-batches.ts";
-import { predatesSystemTables } from "./without-system-tables.ts";
+import { predatesSystemTables, systemTablesSince } from "./without-system-tables.ts";
 
 /**
  * The rules for the events of an entry that was written without system tables; `undefined` for any other entry. System
@@ -38,9 +40,10 @@ export function continueRewriting(calls: Transactions, context: ApplyContext): v
 }
 
 /** Lists the system rows that stop a rollback to a version without system tables. */
-export function rowsLeftIn({ database, system }: Transactions, context: ApplyContext, to: number): readonly string[] {
-  if (!predatesSystemTables(database, context, to)) return [];
-  const { tables, isStalled } = system;
+export function rowsLeftIn(database: Database, logFormat: number, to: number): readonly string[] {
+  if (hasCommonRules(logFormat) || to >= systemTablesSince(database)) return [];
+  const tables = database.system;
+  const isStalled = tables.failedTimers.get(REWRITE_TIMER) !== undefined;
   const { failedJobs, failedTimers, lines, repeatingTimers } = tables.figures;
   const counts = {
     "failed jobs": failedJobs,

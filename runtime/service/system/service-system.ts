@@ -1,4 +1,3 @@
-import type { MigrationMode } from "../../../generated/log/messages.ts";
 import { REWRITE_TIMER } from "../../protocol/replicated/migrator.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type {
@@ -13,7 +12,6 @@ import type {
 import { systemTablesSince } from "../old-formats/without-system-tables.ts";
 import type { Transactions } from "../transactions/transactions.ts";
 import { applyAdminCommand, checkRows, encodeAdminCommand } from "./admin-commands.ts";
-import { migrationStepsOf } from "./migration-steps.ts";
 import type { SystemRules } from "./system-rules.ts";
 
 /** Gives a member access to a service's system tables, even after a snapshot has replaced the database. */
@@ -39,7 +37,7 @@ export class ServiceSystem implements SystemPort {
         .tables.problems.get(REWRITE_TIMER)
         ?.text.replace(/^Error: /, "") ?? "a batch has failed";
     const { undoesTo } = this.#rules().migrations;
-    const undo = undoesTo === undefined ? ". It cannot be cancelled" : `. hawser upgrade --to ${undoesTo} cancels it`;
+    const undo = undoesTo === undefined ? ". It cannot be cancelled" : ". --roll-back cancels it";
     return `${text}. The migration is tried again after pauses, and hawser rows can repair a row meanwhile${undo}`;
   }
 
@@ -47,9 +45,8 @@ export class ServiceSystem implements SystemPort {
     return this.#calls().database.keepsOrder;
   }
 
-  modeOf(from: number, to: number): MigrationMode | undefined {
-    if (this.#rules().isStalled && this.#rules().migrations.undoesTo === to) return "Undo";
-    return migrationStepsOf(this.#calls().code, from, to).length > 0 ? "Ordered" : undefined;
+  modeOf(to: number): "Undo" | undefined {
+    return this.#rules().isStalled && this.#rules().migrations.undoesTo === to ? "Undo" : undefined;
   }
 
   get commandLayouts(): CommandLayouts {

@@ -56,7 +56,11 @@ export class RowOrder {
 
   /** Takes the rows of another order, in constant time. Later changes to either order do not affect the other. */
   copyFrom(other: RowOrder): void {
-    this.tree = other.tree.copy();
+    this.use(other.tree.copy());
+  }
+
+  use(tree: Tree): void {
+    this.tree = tree;
     this.#lastKey = undefined;
   }
 

@@ -9,6 +9,11 @@ export class RowVersionCounts {
     return this.#counts;
   }
 
+  clear(): void {
+    this.#counts.clear();
+    this.only = undefined;
+  }
+
   add(version: number, change: number): void {
     const counts = this.#counts;
     const count = (counts.get(version) ?? 0) + change;

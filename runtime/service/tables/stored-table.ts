@@ -79,12 +79,27 @@ export class StoredTable {
     this.isSystem = isSystem;
   }
 
-  /** Gives an empty table the rows and indexes of another one with the same definition. */
-  copyFrom(other: StoredTable): void {
+  /** The order of the key, and then those of the indexes. */
+  get orders(): readonly RowOrder[] {
+    return [this.rows, ...this.indexes.values()];
+  }
+
+  get codec(): FamilyCodec {
+    return this.#codec;
+  }
+
+  /** Takes what another table with the same definition has counted of its rows. */
+  copyCountsFrom(other: StoredTable): void {
     this.bytes = other.bytes;
-    this.onUnreadable = other.onUnreadable;
+    this.versions.clear();
     for (const [version, count] of other.versions.counts) this.versions.add(version, count);
     if (other.groups !== undefined) this.groups?.copyFrom(other.groups);
+  }
+
+  /** Gives an empty table the rows and indexes of another one with the same definition. */
+  copyFrom(other: StoredTable): void {
+    this.onUnreadable = other.onUnreadable;
+    this.copyCountsFrom(other);
     this.rows.copyFrom(other.rows);
     for (const [name, index] of this.indexes) index.copyFrom(other.indexes.get(name) as RowOrder);
   }

@@ -79,7 +79,8 @@ export class Transactions implements Transactor {
     this.database.begin(context, schemaVersion);
   }
 
-  followChanges(own: Context): void {
+  /** `check` gets the table of each row that the transaction itself has changed, before its handler is called. */
+  followChanges(own: Context, check?: (table: string) => void): void {
     for (let round = 1; this.database.hasFollowedChanges; round++) {
       for (const { table: stored, old, text } of this.database.takeChanges()) {
         const table = stored.definition.name;
@@ -91,10 +92,11 @@ export class Transactions implements Transactor {
           throw ownError(
             new RangeError(`changed.${table} is called again and again, because handlers of changes change its rows`),
           );
+        if (round === 1) check?.(table);
         const handler = this.code.functions.changed.get(table) as Handler;
         const { unfilled } = this.database;
-        if (old && before) unfilled?.protect(stored, old, before, { handler, context: this.context });
-        if (text && after) unfilled?.protect(stored, text, after, { handler, context: this.context });
+        if (before) unfilled?.protect(stored, before, { handler, context: this.context });
+        if (after) unfilled?.protect(stored, after, { handler, context: this.context });
         const change = { before, after, row: after ?? before } as RowChange<Row>;
         this.call(handler, change, own);
       }

@@ -1,4 +1,3 @@
-import type { FamilyCodec } from "../definition.ts";
 import type { Database } from "../tables/database.ts";
 import type { TreeKey } from "../tables/keys.ts";
 import type { RowText } from "../tables/row-text.ts";
@@ -26,10 +25,9 @@ export function rewriteRow(
     return undefined;
   }
   const { name } = table.definition;
-  const codec = database.definition.codecs.row as FamilyCodec;
   const stored = table.decodeStored(text);
   try {
-    if (stored.version !== version) database.put(table, rewrittenRow(codec, stored, version));
+    if (stored.version !== version) database.put(table, rewrittenRow(table, stored, version));
     return undefined;
   } catch (cause) {
     table.leftBehind = key;

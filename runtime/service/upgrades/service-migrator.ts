@@ -1,41 +1,45 @@
 import type { CallSupervisor, CallWatcher, Supervision } from "../../protocol/replicated/call-watcher.ts";
+import { hasBuilds } from "../../protocol/replicated/format-features.ts";
 import {
-  type DryRunInput,
+  type BuildInput,
   type FirstCommand,
   type LogState,
   type Migrator,
+  type StateBuild,
   type StoredMessages,
   type TranscodedResult,
   type Transcoding,
   UNKNOWN_VERSION,
-  type VersionDryRun,
 } from "../../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "../../protocol/replicated/system-port.ts";
 import { observePlatform } from "../../shell/platform.ts";
 import type { StoredState, TableStorage } from "../../state/stored-state.ts";
-import type { FamilyCodec } from "../definition.ts";
-import { BackgroundChecks, runAtOnce } from "../dry-run/background-checks.ts";
-import { tryChange } from "../dry-run/change-dry-run.ts";
-import { KeyChecks } from "../dry-run/key-checks.ts";
-import { queuedJobChecks, storedMessageProblems } from "../dry-run/stored-message-checks.ts";
-import { unreleasedRemovals } from "../dry-run/unreleased-removals.ts";
+import { runsCode } from "../build/plan.ts";
+import { ServiceBuild } from "../build/state-build.ts";
+import { runAtOnce } from "../build/work.ts";
+import { existsIn } from "../definition.ts";
 import { ServiceIndexes } from "../indexes/service-indexes.ts";
 import { ServiceInspection } from "../inspection/service-inspection.ts";
 import { ServiceCallVersions } from "../messages/call-versions.ts";
 import type { ServiceMessages } from "../messages/service-messages.ts";
 import { withSortedMaps } from "../messages/sorted-maps.ts";
+import { formerStoredAnswer } from "../old-formats/converted-answers.ts";
 import { formerPlanIn } from "../old-formats/former-guards.ts";
 import type { ServiceCode } from "../service-code.ts";
 import { tableLoader } from "../snapshots/load-tables.ts";
 import { viewOf } from "../snapshots/table-snapshots.ts";
 import { summaryOf } from "../snapshots/table-summaries.ts";
+import { migrationStepsOf } from "../system/migration-steps.ts";
 import { ServiceSystem } from "../system/service-system.ts";
-import { tryUndo } from "../system/undo-dry-run.ts";
 import { Database } from "../tables/database.ts";
 import { textOf } from "../tables/row-text.ts";
+import type { StoredTable } from "../tables/stored-table.ts";
 import { Transactions } from "../transactions/transactions.ts";
+import { Findings } from "./findings.ts";
+import { KeyChecks } from "./key-checks.ts";
 import { outdatedRows } from "./row-fit.ts";
+import { checkQueuedJobs, storedMessageProblems } from "./stored-message-checks.ts";
 
 /** The state of a service. A snapshot replaces it. */
 export interface CurrentState {
@@ -45,7 +49,7 @@ export interface CurrentState {
 }
 
 /**
- * Does the dry runs of a service's version changes, and transcodes its stored jobs and the results of idempotency keys.
+ * Builds a service's versions, and transcodes its stored jobs and the results of idempotency keys.
  */
 export class ServiceMigrator implements Migrator {
   readonly system: SystemPort;
@@ -142,21 +146,17 @@ export class ServiceMigrator implements Migrator {
 
   unreadable(kept: StoredMessages): readonly string[] {
     const database = this.#database;
-    const queued = queuedJobChecks(this.#code, database);
+    const { isOnDisk, system, storedCatalog } = database;
+    const readsJobs = isOnDisk && !this.#mayMisreadJobs;
+    // A failed job also has a result and claims, so the whole schema must be the stored one.
+    const stored = { system, storedCatalog, readsFailedJobs: readsJobs && storedCatalog === undefined };
+    const findings = new Findings();
     const keys = new KeyChecks(this.#code, kept);
-    try {
-      const { isOnDisk, system, storedCatalog } = database;
-      const readsJobs = isOnDisk && !this.#mayMisreadJobs;
-      // A failed job also has a result and claims, so the whole schema must be the stored one.
-      const stored = { system, storedCatalog, readsFailedJobs: readsJobs && storedCatalog === undefined };
-      if (!readsJobs) runAtOnce(queued.scan());
-      runAtOnce(keys.scan());
-      const problems = [...storedMessageProblems(this.#code, kept, stored, queued), ...keys.problems(kept.nowUnixMs)];
-      if (problems.length === 0) database.storedCatalog = undefined;
-      return problems;
-    } finally {
-      queued.release();
-    }
+    if (!readsJobs) runAtOnce(checkQueuedJobs(this.#code, stored, findings));
+    runAtOnce(keys.scan());
+    const problems = [...storedMessageProblems(this.#code, kept, stored, findings), ...keys.problems()];
+    if (problems.length === 0) database.storedCatalog = undefined;
+    return problems;
   }
 
   async remainingProblems(serviceVersion: number): Promise<readonly string[]> {
@@ -170,33 +170,25 @@ export class ServiceMigrator implements Migrator {
     this.#refusesUnreleasedRemovals = true;
   }
 
-  async startDryRun(tried: DryRunInput): Promise<VersionDryRun> {
-    this.indexes.completeForChange(tried.from, tried.to);
-    const code = this.#code;
-    const { to, acceptsLoss } = tried;
-    const version = code.schemaVersionOf(to);
-    const target = { codec: this.#rowCodec, version, from: code.schemaVersionOf(tried.from), acceptsLoss };
-    const { calls } = this.#current;
-    const removals = () =>
-      this.#refusesUnreleasedRemovals ? unreleasedRemovals(code.definition, calls.database, target) : [];
-    const checks = new BackgroundChecks(() => calls.database.changeCount);
-    try {
-      const dryRun = await (tried.mode === "Undo" ? tryUndo : tryChange)(calls, tried, target, checks);
-      await checks.catchUp();
-      return {
-        get steps() {
-          return dryRun.steps;
-        },
-        finish: (stage) =>
-          calls === this.#current.calls
-            ? [...dryRun.finish(stage), ...removals()]
-            : ["a snapshot has replaced the state during the dry run: try again"],
-        release: () => checks.release(),
-      };
-    } catch (error) {
-      checks.release();
-      throw error;
-    }
+  runsCode(from: number, to: number): boolean {
+    return runsCode(this.#code, from, to);
+  }
+
+  rolls(version: number): boolean {
+    const [from, to] = [this.#code.schemaVersionOf(version - 1), this.#code.schemaVersionOf(version)];
+    // A handler may trust such an index, although the rows can have duplicates until the upgrade has checked them.
+    const becomesUnique = ({ definition, uniques }: StoredTable) =>
+      existsIn(from, definition) && uniques.some((unique) => unique.holdsIn(to) && !unique.holdsIn(from));
+    return !this.runsCode(version - 1, version) && !this.#database.stored.some(becomesUnique);
+  }
+
+  needsBuild(from: number, to: number): boolean {
+    return this.runsCode(from, to) || migrationStepsOf(this.#code, from, to).length > 0;
+  }
+
+  build(input: BuildInput): StateBuild {
+    this.indexes.completeForChange(input.from, input.to);
+    return new ServiceBuild(this.#current.calls, input, this.#refusesUnreleasedRemovals);
   }
 
   transcoding(fromVersion: number, toVersion: number): Transcoding | undefined {
@@ -229,12 +221,12 @@ export class ServiceMigrator implements Migrator {
     const frames = new Set([command, withSortedMaps(messages.codec("command"), command)]);
     const isSame = () => [...frames].some((frame) => messages.otherFrames("command", frame).some(hadBytes));
     if (!couldBeSame && !isSame()) return undefined;
-    return { bytes: result && messages.storedAnswer(result, asked.version) };
+    return { bytes: result && this.#answerFor(result, asked.version) };
   }
 
   storedAnswer(command: Uint8Array, result: Uint8Array): Uint8Array | undefined {
     const asked = this.#code.definition.convertedIn?.result && this.#messages.asWritten("command", command);
-    return asked === undefined ? result : this.#messages.storedAnswer(result, asked.version);
+    return asked === undefined ? result : this.#answerFor(result, asked.version);
   }
 
   readonly versionOfResult = (result: Uint8Array): number =>
@@ -274,6 +266,11 @@ export class ServiceMigrator implements Migrator {
     return this.#current.calls.database;
   }
 
+  #answerFor(frame: Uint8Array, version: number): Uint8Array | undefined {
+    if (this.#log === undefined || hasBuilds(this.#log.format)) return this.#messages.storedAnswer(frame, version);
+    return formerStoredAnswer(this.#code, frame, version);
+  }
+
   #resultIn(version: number, frame: Uint8Array): TranscodedResult | undefined {
     const given = this.#messages.tryDecode("result", frame);
     if (given === undefined || given.version <= version) return undefined;
@@ -284,11 +281,6 @@ export class ServiceMigrator implements Migrator {
         changedIn?.every((changed) => changed <= version || changed > given.version),
     );
     return { result: this.#messages.atMost("result", frame, version), neededVersion: isComparable ? 0 : given.version };
-  }
-
-  /** A schema without this family has no tables, so the codec is never used. */
-  get #rowCodec(): FamilyCodec {
-    return this.#code.definition.codecs.row as FamilyCodec;
   }
 }
 

@@ -20,7 +20,7 @@ export interface CopiedParts {
   readonly held: readonly Shared[];
 }
 
-/** A copy of a tree on disk. If a dry run changes much of it, the changes go to a scratch store of its own. */
+/** A copy of a tree on disk. If a build changes much of it, the changes go to a scratch store of its own. */
 export class TreeCopy extends LayeredTree {
   readonly #space: ScratchSpace;
   #parts: Pick<CopiedParts, "base" | "held">;
@@ -43,6 +43,11 @@ export class TreeCopy extends LayeredTree {
 
   static empty(space: ScratchSpace): TreeCopy {
     return new TreeCopy(space, { size: 0, hasDeletions: false }, { top: newHeapTree(), base: [], held: [] });
+  }
+
+  /** All that may differ from the original; `undefined` if some of it is in the scratch store. */
+  get changes(): HeapTree | undefined {
+    return this.#scratch === undefined ? this.top : undefined;
   }
 
   replace(key: Key, old: string | undefined, value: string | undefined): void {

@@ -180,9 +180,9 @@ const bugs: readonly Mutation[] = [
     name: "batch-passes-row-again",
     doc: "a batch begins with the last row of the one before it",
     file: migrations,
-    original: "for (let pair = tree.after(last);",
+    original: "for (let pair = first;",
     mutated:
-      "for (let pair = last && progress.rowsLeft > 1 && migrationStep ? [...tree.walk({ low: last })][0] : tree.after(last);",
+      "for (let pair = last && progress.rowsLeft > 1 && migrationStep ? [...tree.walk({ low: last })][0] : first;",
   },
   {
     name: "field-dropped-before-pass",

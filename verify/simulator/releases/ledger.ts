@@ -1,6 +1,7 @@
 import type { MachineVersions } from "../../../runtime/protocol/replicated/machine-versions.ts";
 import { MIGRATOR, type Migrator } from "../../../runtime/protocol/replicated/migrator.ts";
 import type { ApplyContext, CommandContext, StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
+import { noWork } from "../../shared/batched-migrations.ts";
 import { check, Violation } from "../violation.ts";
 import { type Facts, type LedgerState, lostIds } from "./store.ts";
 
@@ -49,7 +50,7 @@ export class Ledger implements StateMachine {
 
   constructor(code: Code) {
     this.#code = code;
-    Object.assign(this, { [MIGRATOR]: EMPTY_MIGRATOR });
+    Object.assign(this, { [MIGRATOR]: emptyMigrator(code) });
   }
 
   /** Begins an entry. The result is filled while the entry is applied. */
@@ -167,16 +168,25 @@ export class Ledger implements StateMachine {
   }
 }
 
-/**
- * A migrator without rows. It makes the leader ask for dry runs, which the member answers from the flaws of its code.
- */
-const EMPTY_MIGRATOR: Partial<Migrator> = {
-  follow() {},
-  handlersIn: () => [],
-  rowBytes: 0,
-  unreadable: () => [],
-  transcoding: () => undefined,
-};
+/** A migrator without rows. The leader's build fails if its code has a flaw in its migration. */
+function emptyMigrator({ flaw }: Code): Partial<Migrator> {
+  return {
+    follow() {},
+    handlersIn: () => [],
+    rowBytes: 0,
+    unreadable: () => [],
+    transcoding: () => undefined,
+    runsCode: () => true,
+    needsBuild: () => false,
+    build: ({ checks }) => ({
+      work: noWork(checks !== undefined && flaw === "migration" ? ["the migration throws"] : []),
+      steps: [],
+      progress: { doneRows: 0, totalRows: 0 },
+      activate() {},
+      release() {},
+    }),
+  };
+}
 
 function works(context: ApplyContext): boolean {
   try {

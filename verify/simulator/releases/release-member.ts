@@ -277,8 +277,6 @@ export class ReleaseMember {
         return () => ({ value: new Map(store.notes) });
       case "quarantine":
         return () => ({ value: this.#world.keep(this, undefined) });
-      case "startDryRun":
-        return () => ({ value: { finish: () => (code.flaw === "migration" ? ["the migration throws"] : []) } });
       default:
         return () => ({ value: [] });
     }

@@ -133,7 +133,8 @@ export class Member {
 
   async #perform(request: MemberRequest, term: number): Promise<Outcome> {
     const migrator = migratorOf(this.state.stateMachine);
-    if (request.type === "startDryRun") return { value: await migrator?.startDryRun(request.change) };
+    // A row has the positions of the notes, which must be those that other members get at the entry.
+    if (request.type === "build") this.#office.notes.length = 0;
     if (request.type === "remainingProblems") return { value: await migrator?.remainingProblems(request.version) };
     if (request.type !== "append" && request.type !== "readBarrier") return { value: undefined };
     if (!this.#isLeader || term !== this.#term) return { error: new NotLeaderError() };

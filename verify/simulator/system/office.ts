@@ -6,6 +6,7 @@ import {
   type ServiceContext,
   service,
 } from "../../../runtime/service/index.ts";
+import { withBatchedMigrations } from "../../shared/batched-migrations.ts";
 import { Random, seedFor } from "../../shared/random.ts";
 import type { Item, User } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
@@ -23,6 +24,8 @@ export interface Plan {
   readonly throws: number;
   /** In format 5, version 1 has no system tables. */
   readonly format: 5 | 6;
+  /** Whether migrations begin in batches, as under 0.5.0. */
+  readonly hasBatches: boolean;
   /** From this time on, handlers start nothing new and throw no error of their own. */
   calmAtUnixMs: number;
 }
@@ -45,14 +48,15 @@ export class Office {
       oldestVersion: plan.hasFailedHandler ? 1 : 2,
       schemaVersionOf: (version) => (version < 3 ? 1 : 2),
     });
+    if (plan.hasBatches) withBatchedMigrations(this.machine);
   }
 
   #handlers(): Handlers<Types> {
     const items = (item: Item, { tables }: Context) => tables.items.put({ ...item, passes: item.passes + 1 });
     const users = (user: User, { tables }: Context) => {
       tables.people.put(user);
-      // Writes an item that its own migration step has not reached yet.
-      const item = tables.items.get(user.id);
+      // Only batches can write an item that its own migration step has not reached yet.
+      const item = this.#plan.hasBatches ? tables.items.get(user.id) : undefined;
       if (item !== undefined) tables.items.put(item);
     };
     const session = this.#event((sessionId: string, event: "created" | "ended", context: Context) => {
@@ -82,6 +86,7 @@ export class Office {
         3: {
           up: { users, items },
           down: { people: (user, { tables }) => tables.users.put(user), items },
+          changed: { items: "run" },
         },
       },
     };

@@ -61,7 +61,10 @@ export class Witness {
     } else if ((from === 3) !== (service.version === 3)) this.#rows.migrationBegan();
     for (const effect of effects) if (effect.type === "attemptEnded") this.#jobs.attemptEnded(effect.workId);
     const orders = this.#read(entry);
-    for (const note of this.#noted(inspection, entry.index, orders.length > 0 ? service.lastId : 0)) {
+    const build = entry.service?.find((record) => record.type === "Version")?.build;
+    if (build !== undefined && (from === 3) !== (service.version === 3))
+      this.#observer.count("system: a migration is built");
+    for (const note of this.#noted(inspection, build?.index ?? entry.index, orders.length > 0 ? service.lastId : 0)) {
       this.#observer.note(() => `  ${JSON.stringify(note)}`);
       if (note.type in EVENTS) this.#observer.count(`system: ${note.type} ${note.isKept ? "returns" : "is undone"}`);
       this.#order.follow(note);

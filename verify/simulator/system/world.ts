@@ -44,6 +44,7 @@ export class SystemWorld implements Cluster {
       hasFailedHandler: random.happens(0.7),
       throws: random.oneOf(0.1, 0.3),
       format: seed % 3 === 0 ? 5 : 6,
+      hasBatches: seed % 3 === 0 || seed % 2 === 0,
       calmAtUnixMs: Number.POSITIVE_INFINITY,
     };
     this.limits = {
@@ -70,7 +71,7 @@ export class SystemWorld implements Cluster {
     this.#diskWorld.isCalm = false;
     for (let step = 0; step < STEPS; step++) {
       await this.#random.pick(actions)();
-      // A waiting request may be lost with its leader, and the next action may come between a dry run and its entry.
+      // A waiting request may be lost with its leader, and the next action may come between a build and its entry.
       await this.#pass(this.#random.around(150), this.#random.oneOf(0, 1, 4, 4, 4));
       await this.#tendDisk();
     }
@@ -168,7 +169,9 @@ export class SystemWorld implements Cluster {
   }
 
   #changeVersion(to: number): void {
-    this.#leader.call({ type: "changeVersion", change: { to, acceptsLoss: false } });
+    // The steps count their passes, so no round trip gives the same rows. It must then change nothing.
+    const acceptsLoss = !this.plan.hasBatches && this.#random.happens(0.7);
+    this.#leader.call({ type: "changeVersion", change: { to, acceptsLoss } });
   }
 
   #elect(): void {
@@ -222,7 +225,7 @@ export class SystemWorld implements Cluster {
     }
     this.#follower.catchUp();
     const scratchCount = (this.#leader.disk ?? this.#follower.disk)?.openScratchCount ?? 0;
-    check(scratchCount === 0, "bounded memory", () => `dry runs have left ${scratchCount} scratch stores open`);
+    check(scratchCount === 0, "bounded memory", () => `builds have left ${scratchCount} scratch stores open`);
     const hasKeys = this.#witness.state.replicated.jobPort?.hasCustomKeys === true;
     check(!hasKeys, "job keys", () => "the key of a job outlives it");
     const [expected, ...states] = await Promise.all(

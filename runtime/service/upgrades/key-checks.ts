@@ -1,21 +1,18 @@
 import type { KeyRecord } from "../../protocol/replicated/keys/key-records.ts";
 import { type StoredMessages, UNKNOWN_VERSION } from "../../protocol/replicated/migrator.ts";
 import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
-import { nextTurn } from "../../shell/next-turn.ts";
+import { inBatches, type Work } from "../build/work.ts";
 import type { ServiceCode } from "../service-code.ts";
-import { shown } from "../upgrades/findings.ts";
-import { ACCEPT_LOSS } from "../upgrades/row-fit.ts";
-import { type BackgroundCheck, inBatches, runAtOnce, type Work } from "./background-checks.ts";
+import { shown } from "./findings.ts";
+import { ACCEPT_LOSS } from "./row-fit.ts";
 import { lossOf, type Rollback } from "./stored-message-checks.ts";
 
 /** Finds the idempotency keys whose answers this code cannot read, or a rollback would change. */
-export class KeyChecks implements BackgroundCheck {
+export class KeyChecks {
   readonly #code: ServiceCode;
   readonly #kept: StoredMessages;
   /** The version of the schema that all answers must fit. */
   readonly #target: number | undefined;
-  readonly #added: KeyRecord[] = [];
-  #stopWatching: (() => void) | undefined;
   /** When the last key with an answer in a retired version expires. */
   #retiredUntil = 0;
   #losses: { readonly text: string; others: number; until: number } | undefined;
@@ -27,21 +24,12 @@ export class KeyChecks implements BackgroundCheck {
   }
 
   *scan(): Work {
-    if (this.#target !== undefined) this.#stopWatching = this.#kept.watchKeys((key) => this.#checkSoon(key));
-    else if (this.#code.definition.versions[0] === 1 || this.#readSummary()) return;
+    if (this.#target === undefined && (this.#code.definition.versions[0] === 1 || this.#readSummary())) return;
     yield* inBatches(this.#kept.keys(), (key) => this.#check(key));
   }
 
-  catchUp(): Work {
-    return inBatches(this.#added.splice(0), (key) => this.#check(key));
-  }
-
-  release(): void {
-    this.#stopWatching?.();
-  }
-
-  problems(nowUnixMs: number): readonly string[] {
-    runAtOnce(this.catchUp());
+  problems(): readonly string[] {
+    const { nowUnixMs } = this.#kept;
     const problems: string[] = [];
     if (this.#retiredUntil > nowUnixMs) {
       const until = new Date(Math.min(this.#retiredUntil, DATE_MS_MAX)).toISOString();
@@ -66,12 +54,6 @@ export class KeyChecks implements BackgroundCheck {
       if (!this.#code.definition.versions.includes(version))
         this.#retiredUntil = Math.max(this.#retiredUntil, expiresAt);
     return true;
-  }
-
-  /** The check may call conversions, which must not count as calls of the entry that adds the key. */
-  #checkSoon(key: KeyRecord): void {
-    this.#added.push({ ...key, result: key.result && new Uint8Array(key.result) });
-    if (this.#added.length === 1) void nextTurn().then(() => runAtOnce(this.catchUp()));
   }
 
   #check({ name, result, expiresAt }: KeyRecord): void {

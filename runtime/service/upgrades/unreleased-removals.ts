@@ -1,7 +1,7 @@
 import { existsIn, type ServiceDefinition } from "../definition.ts";
 import type { Database } from "../tables/database.ts";
-import { fieldsLost } from "../upgrades/lost-fields.ts";
-import type { RowTarget } from "../upgrades/row-fit.ts";
+import { fieldsLost } from "./lost-fields.ts";
+import type { RowTarget } from "./row-fit.ts";
 
 /**
  * Lists what an upgrade to the newest version, a draft, would remove from tables that have rows. Only `hawser release` asks

@@ -4,17 +4,16 @@ import type { ApplyContext, WorkId } from "../../protocol/replicated/state-machi
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { withNonFinite } from "../../wire/scalars.ts";
 import { withRepeatedKeys } from "../../wire/stored-rules.ts";
+import { inBatches, type Work } from "../build/work.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
 import type { FamilyCodec, TimerDefinition } from "../definition.ts";
 import type { ServiceMessages } from "../messages/service-messages.ts";
 import type { ServiceCode } from "../service-code.ts";
 import type { StoredCatalog } from "../system/stored-catalog.ts";
-import type { SystemRow, SystemTables } from "../system/system-tables.ts";
-import type { Database } from "../tables/database.ts";
+import type { SystemTables } from "../system/system-tables.ts";
 import { sinceOfKey } from "../transactions/timer-names.ts";
-import { type Finding, Findings } from "../upgrades/findings.ts";
-import { ACCEPT_LOSS } from "../upgrades/row-fit.ts";
-import { RowChecks } from "./row-checks.ts";
+import type { Finding, Findings } from "./findings.ts";
+import { ACCEPT_LOSS } from "./row-fit.ts";
 
 /** What the service itself stores besides its rows. */
 export interface StoredByService {
@@ -35,58 +34,60 @@ export interface Rollback {
   readonly isUndo?: boolean;
 }
 
-/** The version change that is in its dry run. A start without a change has none. */
+/** The version change that is being checked. A start without a change has none. */
 export interface TriedChange {
   readonly rollback: Rollback | undefined;
   /** Whether the operator accepts that a conversion rounds a value. */
   readonly acceptsLoss?: boolean;
   readonly isUpgrade?: boolean;
+  readonly isConverted?: boolean;
 }
 
-export interface StoredMessagesDryRun extends TriedChange {
+export interface BuiltChange extends TriedChange {
   /** The context that `versionChanged` has used. What the handler has cancelled cannot be cancelled again. */
   readonly context: ApplyContext;
 }
 
 /** Checks the jobs of ordered queues, which can be as many as the rows. */
-export function queuedJobChecks(code: ServiceCode, database: Database, change?: TriedChange): RowChecks {
-  const { system, storedCatalog } = database;
-  return new RowChecks(database, [system.queued.stored], (table, text) => {
-    const { workId, piece } = table.decode(text) as SystemRow<"Queued">;
-    const finding = jobFinding(code, storedCatalog, change, { family: "work", workId, frame: piece });
-    if (finding !== undefined || !change?.isUpgrade || !code.definition.unhandledJobs?.size)
-      return { growth: 0, finding };
-    const capability = code.jobNames.capability(code.messages.asWritten("work", piece)?.message.type ?? "");
-    return { growth: 0, finding: strandedJob(code, workId, capability) };
+export function* checkQueuedJobs(
+  code: ServiceCode,
+  { system, storedCatalog }: StoredByService,
+  findings: Findings,
+  change?: TriedChange,
+): Work {
+  const mayStrand = change?.isUpgrade === true && Boolean(code.definition.unhandledJobs?.size);
+  // Commands wait for this check, and an upgrade that leaves the jobs as they are needs none.
+  if (change?.isUpgrade && !change.isConverted && !mayStrand && storedCatalog?.hasSameJobs !== false) return;
+  yield* inBatches(system.queued.all(), ({ workId, piece }) => {
+    const capability = () => code.jobNames.capability(code.messages.asWritten("work", piece)?.message.type ?? "");
+    const finding =
+      jobFinding(code, storedCatalog, change, { family: "work", workId, frame: piece }) ??
+      (mayStrand ? strandedJob(code, workId, capability()) : undefined);
+    if (finding !== undefined) findings.add(finding.kind, finding.text);
   });
 }
 
-/**
- * Lists the stored jobs and timers that would be lost because the code that runs next cannot read them. `queued` comes from
- * `queuedJobChecks`.
- */
+/** Adds the other stored jobs and the timers that the code which runs next cannot read, and returns all findings. */
 export function storedMessageProblems(
   code: ServiceCode,
   kept: StoredMessages,
   { system, storedCatalog, readsFailedJobs }: StoredByService,
-  queued: RowChecks,
-  dryRun?: StoredMessagesDryRun,
+  findings: Findings,
+  change?: BuiltChange,
 ): readonly string[] {
   const { definition, handlers, jobNames } = code;
-  const findings = new Findings();
   const check = (family: JobFamily, workId: WorkId, frame: Uint8Array, isReported = false) => {
-    const finding = jobFinding(code, storedCatalog, dryRun, { family, workId, frame, isReported });
+    const finding = jobFinding(code, storedCatalog, change, { family, workId, frame, isReported });
     if (finding !== undefined) findings.add(finding.kind, finding.text);
   };
   for (const { workId, capability, payload } of kept.work()) {
     const job = { family: "work", workId, frame: payload, jobType: jobNames.current(capability) } as const;
     const finding =
-      jobFinding(code, storedCatalog, dryRun, job) ??
-      (dryRun?.isUpgrade ? strandedJob(code, workId, capability) : undefined);
-    if (finding !== undefined && dryRun?.context.work.cancel(workId) !== false)
+      jobFinding(code, storedCatalog, change, job) ??
+      (change?.isUpgrade ? strandedJob(code, workId, capability) : undefined);
+    if (finding !== undefined && change?.context.work.cancel(workId) !== false)
       findings.add(finding.kind, finding.text);
   }
-  queued.report(findings);
   // An operator can only act on the combined job.
   for (const { line, workId, piece } of system.jobParts.all())
     check("work", system.heads.get(line)?.workId ?? workId, piece);
@@ -104,11 +105,11 @@ export function storedMessageProblems(
   const waitingNames = new Set(waiting.map(({ name }) => name));
   for (const name of concat(kept.timerNames(), waitingNames)) {
     // The names of the schema's timers begin with `["kind",`. The others are hawser's own, or those of a wrapper.
-    if (!name.startsWith('["') || (dryRun?.rollback?.isUndo && system.undoTimers.get(name))) continue;
+    if (!name.startsWith('["') || (change?.rollback?.isUndo && system.undoTimers.get(name))) continue;
     const kind = name.slice(2, name.indexOf('"', 2));
     const problem =
-      timerProblem(timers.get(kind), name, dryRun?.rollback) ?? misread(storedCatalog?.problemOfTimer(kind, name));
-    if (problem === undefined || (!waitingNames.has(name) && dryRun?.context.timers.cancel(name) === false)) continue;
+      timerProblem(timers.get(kind), name, change?.rollback) ?? misread(storedCatalog?.problemOfTimer(kind, name));
+    if (problem === undefined || (!waitingNames.has(name) && change?.context.timers.cancel(name) === false)) continue;
     findings.add(`timer ${kind}`, () => `the timer ${name} ${problem}`);
   }
   return findings.texts;

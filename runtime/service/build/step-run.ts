@@ -1,0 +1,193 @@
+import { stepFailureStart } from "../../protocol/shared/old-protocols/error-texts.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { withoutRemoved } from "../../wire/json/converted-values.ts";
+import { existsIn } from "../definition.ts";
+import { isSameValue } from "../messages/same-value.ts";
+import type { BuildContext } from "../service-code.ts";
+import type { TreeKey } from "../tables/keys.ts";
+import type { RowText } from "../tables/row-text.ts";
+import { type Row, rowIn, type StoredTable } from "../tables/stored-table.ts";
+import type { Transactions } from "../transactions/transactions.ts";
+import { lineOfFault } from "../upgrades/findings.ts";
+import { rewrittenRow, storedRowName } from "../upgrades/row-fit.ts";
+import type { Draft } from "./draft.ts";
+import { type BuildStep, removesData, type Stage } from "./plan.ts";
+import { RowFields } from "./row-fields.ts";
+import { StepGuard } from "./step-guard.ts";
+
+/** The row that a step is being called with. */
+export interface OwnRow {
+  readonly key: TreeKey;
+  readonly text: RowText;
+  readonly stored: ReturnType<StoredTable["decodeStored"]>;
+  /** Whether the table has had a row at this key. A table that is rebuilt gets the old row only if the step needs it there. */
+  isInTable: boolean;
+  /** Whether the step has given all new fields. */
+  isGiven: boolean;
+}
+
+/** Calls one migration step with the rows of its table. */
+export class StepRun {
+  readonly table: StoredTable;
+  readonly counts: { readonly name: string; rowsRead: number; rowsChanged: number };
+  /** The new fields of the table's rows, at the top or within. */
+  readonly addedNames: readonly string[];
+  own: OwnRow | undefined;
+  readonly #draft: Draft;
+  readonly #calls: Transactions;
+  readonly #stage: Stage;
+  readonly #step: BuildStep;
+  readonly #oldView: (row: Row) => Row;
+  readonly #missingIn: (row: Row) => string | undefined;
+  /** Why the step must say what becomes of each row. */
+  readonly #duty: string | undefined;
+
+  constructor(draft: Draft, calls: Transactions, stage: Stage, step: BuildStep, isUpgrade: boolean) {
+    const { definition } = calls.code;
+    const fields = new RowFields(definition, step.table);
+    // What a rollback forgets shows when it upgrades again.
+    const isBound = isUpgrade && !step.isImplicit && existsIn(stage.to, step.table);
+    const wanted = isBound ? fields.added(stage.from, stage.to, step.fills) : [];
+    this.table = draft.database.table(step.table.name);
+    this.counts = { name: step.name, rowsRead: 0, rowsChanged: 0 };
+    this.addedNames = fields.added(stage.from, stage.to).map(({ name }) => name);
+    this.#draft = draft;
+    this.#calls = calls;
+    this.#stage = stage;
+    this.#step = step;
+    this.#oldView = fields.viewIn(stage.from);
+    this.#missingIn = fields.missingOf(wanted);
+    if (wanted[0] !== undefined) this.#duty = `${wanted[0].name} would not be filled`;
+    else if (isBound && removesData(definition, stage))
+      this.#duty = "its release removes data that it may have to move";
+    else if (isUpgrade && !existsIn(stage.to, step.table)) this.#duty = "the row would be lost with its table";
+  }
+
+  rows(): Iterable<[TreeKey, RowText]> {
+    return this.#step.rebuilds ? this.#draft.empty(this.table) : this.table.rows.tree.walk();
+  }
+
+  /** Throws if the step fails, or would lose something. */
+  call(key: TreeKey, walked: RowText, context: BuildContext): void {
+    const { table, counts } = this;
+    const { database } = this.#draft;
+    const { rebuilds, name } = this.#step;
+    // An earlier call may have changed a row of a table that keeps its fields.
+    const text = rebuilds ? walked : table.rows.get(key);
+    if (text === undefined) return;
+    const { changeCount } = database;
+    try {
+      const stored = table.decodeStored(text);
+      if (rebuilds) this.#draft.uncount(table, text, rowIn(stored.message));
+      this.own = { key, text, stored, isInTable: !rebuilds, isGiven: false };
+      // The handler `changed` must get the old row as `before`.
+      if (table.isFollowed) this.placeOldRow();
+      this.#run(this.own, context);
+      this.#calls.followChanges(context, this.#demandChoice);
+      database.rethrowClosed();
+    } catch (thrown) {
+      const cause = database.forgetClosed() ?? thrown;
+      throw new Error(stepFailureStart(name, storedRowName(table, text)) + textOfThrown(cause) + lineOfFault(cause), {
+        cause,
+      });
+    } finally {
+      this.own = undefined;
+      database.guard = undefined;
+    }
+    counts.rowsRead += 1;
+    if (database.changeCount > changeCount) counts.rowsChanged += 1;
+  }
+
+  /** The row as the previous release has stored it. */
+  oldRow({ text }: OwnRow): Row {
+    return this.#oldView(this.table.decode(text));
+  }
+
+  /** Lets the table treat the step's own row like any other, for `patch` and `delete`. */
+  placeOldRow(): void {
+    const own = this.own as OwnRow;
+    if (!own.isInTable) this.table.replace(own.key, undefined, own.text, undefined, undefined, own.stored.version);
+    own.isInTable = true;
+  }
+
+  /** Fails the build unless the first write of the step's own row has each new field. */
+  checkGiven(row: Row): void {
+    const own = this.own as OwnRow;
+    const missing = own.isGiven ? undefined : this.#missingIn(row);
+    own.isGiven = true;
+    if (missing === undefined) return;
+    const cure = this.#step.returnsRow ? ", or list the fields that it fills in fills" : "";
+    throw this.#draft.database.failCall(
+      new Error(`it gives no ${missing}: give each new field, even as undefined${cure}`),
+    );
+  }
+
+  #run(own: OwnRow, context: BuildContext): void {
+    const { table } = this;
+    const { database } = this.#draft;
+    const { handler, returnsRow, isImplicit } = this.#step;
+    let isWritten = false;
+    const guard = new StepGuard(table, own.key, own.text, (target, _key, _text, given) => {
+      if (target !== table) return;
+      this.checkGiven(given);
+      isWritten = true;
+      own.isInTable = true;
+    });
+    database.guard = guard;
+    const argument = this.#oldView(rowIn(own.stored.message));
+    const result = isImplicit ? undefined : this.#calls.call(handler, argument, { ...context, id: context.newId() });
+    database.rethrowClosed();
+    const left = own.isInTable ? table.rows.get(own.key) : undefined;
+    const isSettled = isWritten || (own.isInTable && left === undefined);
+    const isKept = existsIn(this.#stage.to, table.definition);
+    if (returnsRow && result === null) {
+      if (isWritten && left !== undefined) throw new Error(`it writes its row, and then returns null: ${ONLY_ONE}`);
+      database.deleteAt(table, own.key);
+    } else if (returnsRow && typeof result === "object" && isKept) {
+      // An arrow function without braces returns that result.
+      if (guard.foreign?.row === result)
+        throw new Error(`it returns the result of ${guard.foreign.table.definition.name}.patch: return its own row`);
+      database.put(table, this.#withNewValues(result as Row));
+      if (isSettled && table.rows.get(own.key) !== left)
+        throw new Error(`it ${isWritten ? "writes" : "deletes"} its row, and then returns another: ${ONLY_ONE}`);
+    } else if (!isSettled && (isKept || !guard.hasPut)) this.#keep(own, argument, isKept);
+    database.guard = undefined;
+  }
+
+  /** The step has said nothing of its own row. */
+  #keep(own: OwnRow, argument: Row, isKept: boolean): void {
+    const { database } = this.#draft;
+    const { rebuilds, replacesValues, returnsRow } = this.#step;
+    if (this.#duty !== undefined) {
+      const ofKept = returnsRow
+        ? "return the new row, even if it is unchanged, or null"
+        : "put the new row, or delete it";
+      throw new Error(`${this.#duty}: ${isKept ? ofKept : "put a copy into another table, or delete it"}`);
+    }
+    if (returnsRow && isKept && !isSameValue(argument, this.oldRow(own)))
+      throw new Error("it changes its argument and returns nothing, so the change would be lost: return the row");
+    if (!rebuilds && !(replacesValues && isKept)) return;
+    const { changeCount } = database;
+    // The step may have changed its argument.
+    const row = rewrittenRow(this.table, this.table.decodeStored(own.text), this.#stage.to);
+    database.put(this.table, this.#withNewValues(row));
+    if (!replacesValues) database.changeCount = changeCount;
+  }
+
+  #withNewValues(row: Row): Row {
+    const { removals } = this.#draft.database.definition;
+    if (!this.#step.replacesValues || removals === undefined) return row;
+    const message = { type: this.table.definition.message, row };
+    return withoutRemoved(message, removals, "row", { fields: 0, values: this.#stage.to }).row;
+  }
+
+  /** Only the author knows whether a total has counted a row already. */
+  readonly #demandChoice = (table: string): void => {
+    if (this.#step.isImplicit || this.#stage.changed[table] !== undefined) return;
+    const choice = `changed: { ${table}: "skip" }`;
+    const advice = `write ${choice} beside up if what that handler keeps is right already, or "run" if it must see the migration`;
+    throw new Error(`it changes ${table}, so changed.${table} could count a row twice: ${advice}`);
+  };
+}
+
+const ONLY_ONE = "do only one of the two";

@@ -1,0 +1,39 @@
+import { type LogState, type Migrator, migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
+import type { StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
+
+/**
+ * Lets the leader of a service begin each migration as 0.5.0 did, in batches, though without its dry run. hawser must still
+ * replay, finish and cancel those.
+ */
+export function withBatchedMigrations<Machine extends StateMachine>(machine: Machine): Machine {
+  const migrator = migratorOf(machine) as Migrator;
+  const { system } = migrator;
+  const { follow, needsBuild, build } = Object.getPrototypeOf(migrator) as Migrator;
+  const modeOf = system.modeOf.bind(system);
+  let log: LogState;
+  migrator.follow = (given) => {
+    log = given;
+    follow.call(migrator, given);
+  };
+  migrator.build = (input) => {
+    if ((input.checks?.mode as string) !== "Ordered") return build.call(migrator, input);
+    // A build first checks what the schema and the former migration allow.
+    const first = build.call(migrator, input).work.next();
+    return {
+      work: noWork(first.value),
+      steps: [],
+      progress: { doneRows: 0, totalRows: 0 },
+      activate() {},
+      release() {},
+    };
+  };
+  // The record of the log takes this mode too.
+  system.modeOf = (to) => modeOf(to) ?? (needsBuild.call(migrator, log.version, to) ? ("Ordered" as never) : undefined);
+  return machine;
+}
+
+/** A build without rows, which has these problems. */
+export function* noWork(problems: readonly string[] = []): Generator<undefined, readonly string[], undefined> {
+  yield;
+  return problems;
+}
