@@ -68,7 +68,7 @@ export class TestLog {
       versions: { ...member.versions, isDeclared: true },
       memberIds: () => [],
       // A replay gets the newest format, as on a server. It never changes its source, so it needs no backup before.
-      engine: { keepsStates: true },
+      engine: { keepsStates: true, savesOnEveryMember: true },
       clocks: () => [this.nowUnixMs, this.nowUnixMs],
       zones: ownZones,
       newEpoch: () => 1,

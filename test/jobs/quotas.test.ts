@@ -52,9 +52,9 @@ test("a queue at its quota drains, even if each job adds its own successor", asy
 });
 
 test("a migration may queue more than the quota", async () => {
-  const counts = (row: ReturnType<typeof count>, { work }: Pick<Context, "work">) => {
+  const counts = (row: ReturnType<typeof count>, { work, tables }: Pick<Context, "work" | "tables">) => {
     for (let added = 0; added < 20; added++) work.inOrder("mails", mail(LONG));
-    return row;
+    tables.counts.put({ ...row, note: undefined });
   };
   const own = { ...withJobs(), migrations: { 2: { up: { counts } } } };
   const { run, machine, jobs } = await begin(twoVersions, own, { limits: { tablesBytesMax: 10_000 } });
@@ -64,7 +64,7 @@ test("a migration may queue more than the quota", async () => {
   expect(jobs()).toHaveLength(20);
 });
 
-test("the copy of a dry run starts with the sizes of the job types, and changes only its own", async () => {
+test("the copy of the tables starts with the sizes of the job types, and changes only its own", async () => {
   const database = new Database(twoVersions.definition);
   const { queued } = database.system!;
   const row = { line: "x", workId: 1, piece: twoVersions.definition.codecs.work!.encode(mail("a"), 1) };

@@ -1,3 +1,4 @@
+import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import type { GivenLimits } from "hawser/server";
 import { type Handlers, type Service, type ServiceCommandContext, type ServiceOptions, service } from "hawser/service";
 import {
@@ -71,10 +72,15 @@ export const count = (id: number, more: Row = {}): Row => ({ id, paid: 0, owed: 
 const scripts: ((context: Context) => unknown)[] = [];
 let lastResult: unknown;
 
+export interface ClubOptions extends ServiceOptions {
+  /** Whether migrations begin as in 0.5.0. */
+  readonly hasBatches?: boolean;
+}
+
 export function clubOf(
   { definition }: BuiltService<Types>,
   own: Own = {},
-  options: ServiceOptions = {},
+  { hasBatches, ...options }: ClubOptions = {},
 ): Service<Types> {
   const handlers: Handlers<Types> = {
     commands: {
@@ -88,7 +94,8 @@ export function clubOf(
     work: { Mail: { attemptsMax: 1 } },
     ...own,
   };
-  return service(definition, handlers, options);
+  const club = service(definition, handlers, options);
+  return hasBatches ? withBatchedMigrations(club) : club;
 }
 
 /** Runs a function as a command, and gives its result. */
@@ -99,7 +106,7 @@ export function runner(submit: (command: { type: string; n: number }) => Promise
   };
 }
 
-interface Options extends ServiceOptions {
+interface Options extends ClubOptions {
   readonly inForce?: number;
   readonly limits?: GivenLimits;
   readonly twin?: boolean;

@@ -22,7 +22,7 @@ export interface RunningClub {
 /** Runs releases of the club on one store, and counts the rows, answers and jobs that they decode. */
 export class CountedClub {
   reads = 0;
-  /** The most reads of one step of the member, such as an entry or the verdict of a dry run. */
+  /** The most reads of one step of the member, such as an entry or the verdict of a build. */
   stepReadsMax = 0;
   readonly #directory = mkdtempSync(join(tmpdir(), "hawser-counted-"));
   readonly #options: Partial<ServerOptions>;

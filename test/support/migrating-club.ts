@@ -1,3 +1,4 @@
+import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import { connect } from "hawser/client";
 import { httpApi } from "hawser/http";
 import { type ConsensusEngine, type GivenLimits, type Server, startServer } from "hawser/server";
@@ -78,7 +79,7 @@ export interface MigratingClub {
   /** The `n` of each call of the handler `Run`. */
   readonly runs: readonly unknown[];
   people(): unknown[];
-  /** Begins the migration from `users` to `people`, which stops after its first row. */
+  /** Begins the migration from `users` to `people` as 0.5.0 did. It stops after its first row. */
   stall(): Promise<void>;
   finish(): Promise<void>;
 }
@@ -88,17 +89,12 @@ export async function startMigratingClub(
   limits: GivenLimits = {},
   engine: ConsensusEngine = memoryEngine(),
 ): Promise<MigratingClub> {
-  let [isMended, firstIndex] = [false, 0];
+  let isMended = false;
   const runs: unknown[] = [];
-  const stateMachine = club(
-    runs,
-    (id, index) => {
-      if (id === 0) firstIndex = index;
-      // The trial has all rows in one entry, so it passes.
-      if (index > firstIndex && !isMended) throw new Error("a flaw");
-    },
-    true,
-  );
+  const onRow = (id: unknown) => {
+    if (id !== 0 && !isMended) throw new Error("a flaw");
+  };
+  const stateMachine = withBatchedMigrations(club(runs, onRow, true));
   const server = await startServer({
     memberId: "a",
     address: "tcp://127.0.0.1:0",

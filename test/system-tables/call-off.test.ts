@@ -5,10 +5,11 @@ import { begin, build, count, mail, type Own, START, schemaOf, type Types } from
 type Step = NonNullable<Passes<Types>["users"]>;
 
 const built = await build(schemaOf(2));
+const IN_BATCHES = { hasBatches: true, limits: { rowsRewrittenPerEntryMax: 2 } };
 const SUM = 0;
 const IDS = [1, 2, 3, 4, 5];
 
-/** Converts the counts in place, and stalls at the last one. The dry run has the time `START`, so it passes. */
+/** Converts the counts in place, and stalls at the last one. */
 const counts: Step = (row, { tables, atUnixMs }) => {
   if (row["id"] === 5 && atUnixMs > START) throw new Error("not five");
   if (row["id"] !== SUM) tables.counts.put({ ...row, paid: Number(row["paid"]) * 100, note: "in cents" });
@@ -16,14 +17,14 @@ const counts: Step = (row, { tables, atUnixMs }) => {
 const users: Step = (row, { tables }) => tables.people.put(row);
 
 async function stalled(own: Own = {}, up: Passes<Types> = { users, counts }, code = built) {
-  const club = await begin(code, { migrations: { 2: { up } }, ...own }, { limits: { rowsRewrittenPerEntryMax: 2 } });
+  const club = await begin(code, { migrations: { 2: { up } }, ...own }, IN_BATCHES);
   const { machine, run, rows } = club;
   await run(({ tables }) =>
     IDS.map((id) => [tables.users.put({ id, mail: `m${id}` }), tables.counts.put(count(id, { paid: id }))]),
   );
   const state = () => ["users", "people", "counts"].map(rows);
   const before = state();
-  await expect(machine.upgrade(2)).rejects.toThrow(/not five.*hawser upgrade --to 1 cancels it/);
+  await expect(machine.upgrade(2)).rejects.toThrow(/not five.*--roll-back cancels it/);
   expect(state()).not.toEqual(before);
   return { ...club, state, before };
 }
@@ -43,7 +44,7 @@ test("calling off a migration restores no rows from the undo log of the one befo
       if (row["id"] === 5 && atUnixMs > START + batches) throw new Error("not five");
     };
     const migrations = { 2: { up: { counts: doubled }, down: { counts: stalling } } };
-    const { machine, run, rows } = await begin(built, { migrations }, { limits: { rowsRewrittenPerEntryMax: 2 } });
+    const { machine, run, rows } = await begin(built, { migrations }, IN_BATCHES);
     await run(({ tables }) => IDS.map((id) => tables.counts.put(count(id, { paid: id }))));
     await machine.upgrade(2, { wait: false });
     await machine.advance(batches);
@@ -152,7 +153,7 @@ test("timers that the migration has changed are closed, and get their former sta
   const club = await begin(
     built,
     { migrations: { 2: { up: { users: moving } } }, timers: { tick } },
-    { limits: { rowsRewrittenPerEntryMax: 2 } },
+    IN_BATCHES,
   );
   const { machine, run, rows, timers } = club;
   await run(({ tables, timers }) => {

@@ -59,7 +59,7 @@ describe("a draft whose command has changed", async () => {
   });
 });
 
-describe("a stalled migration", async () => {
+describe("a stalled migration that 0.5.0 has begun", async () => {
   const built = await build(
     schemaOf(2).replace("fields: { n: N } } }", "fields: { n: N, more: { type: N?, since: 2 } } } }"),
   );
@@ -70,15 +70,12 @@ describe("a stalled migration", async () => {
   });
 
   async function stalled(more: Partial<ServerOptions> = {}) {
-    let firstIndex = 0;
-    // The dry run has all rows in one entry, so it passes.
     const flawed: Step = (row, context) => {
-      if (row["id"] === 0) firstIndex = context.index;
-      if (context.index > firstIndex) throw new Error("a flaw");
+      if (row["id"] !== 0) throw new Error("a flaw");
       copy(row, context);
     };
     const options = { limits: { rowsRewrittenPerEntryMax: 1 }, ...more };
-    const club = await serve(built, handlers(flawed), { oldestVersion: 1 }, newDirectory(), options);
+    const club = await serve(built, handlers(flawed), { oldestVersion: 1, hasBatches: true }, newDirectory(), options);
     await club.server.upgrade({ version: 1 });
     await club.run(({ tables }) => [0, 1, 2].map((id) => tables.users.put({ id, mail: `m${id}` })));
     await expect(club.server.upgrade()).rejects.toThrow("a flaw");

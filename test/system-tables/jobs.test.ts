@@ -74,7 +74,7 @@ test.each([1_000, 120_000])("a retry of a job in its pause comes after its own d
 });
 
 describe("a handler that throws", () => {
-  const note = ({ tables }: Parameters<NonNullable<Own["versionChanged"]>>[1], text: string) => {
+  const note = ({ tables }: Pick<Context, "tables">, text: string) => {
     tables.counts.put(count(1, { mail: text }));
     if (tables.counts.has(0)) throw new Error("not now");
   };

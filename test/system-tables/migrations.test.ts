@@ -8,15 +8,23 @@ const down: Passes<Types> = { people: (row, { tables }) => tables.users.put(row)
 const MAILS = ["e", "d", "c", "b", "a"];
 const mails = (rows: readonly Record<string, unknown>[]) => rows.map(({ mail }) => mail).join("");
 
-/** Five users, and batches of two rows. */
-async function club(own: Own, addresses = MAILS) {
-  const begun = await begin(built, own, { limits: { rowsRewrittenPerEntryMax: 2 } });
+/** Five users. The background, and a migration that 0.5.0 has begun, take two rows at a time. */
+async function club(own: Own, addresses = MAILS, hasBatches = false) {
+  const begun = await begin(built, own, { hasBatches, limits: { rowsRewrittenPerEntryMax: 2 } });
   await begun.run(({ tables }) => addresses.map((mail, id) => tables.users.put({ id, mail })));
   return begun;
 }
 
-test("rows get a new key in batches, forwards and back, while other tables are used", async () => {
-  const { machine, session, run, rows, timers } = await club({ migrations: { 2: { up, down } } });
+test("rows get a new key at one entry, forwards and back", async () => {
+  const { machine, run, rows } = await club({ migrations: { 2: { up, down } } });
+  await machine.upgrade(2, { wait: false });
+  expect(await run(({ tables }) => mails(tables.people.range()))).toBe("abcde");
+  await machine.upgrade(1);
+  expect([mails(rows("users")), rows("people"), machine.figures.timers]).toEqual(["edcba", [], 0]);
+});
+
+test("a migration that 0.5.0 has begun goes on in batches, forwards and back, while other tables are used", async () => {
+  const { machine, session, run, rows, timers } = await club({ migrations: { 2: { up, down } } }, MAILS, true);
   await machine.upgrade(2, { wait: false });
   expect(mails(rows("people"))).toBe("de");
   await run(({ tables }) => tables.counts.put(count(1)));
@@ -34,9 +42,8 @@ test("rows get a new key in batches, forwards and back, while other tables are u
 test("the rollback waits until the removed table is empty, so that no deleted row returns", async () => {
   const { machine, run, rows } = await club({ migrations: { 2: { up, down } } });
   await machine.upgrade(2, { wait: false });
-  await machine.advance(2);
   await run(({ tables }) => MAILS.map((mail) => tables.people.delete(mail)));
-  expect(mails(rows("users"))).toBe("dcba");
+  expect(rows("users")).not.toEqual([]);
   await expect(run(({ tables }) => tables.users.size)).rejects.toThrow("the table users is being migrated");
   await expect(machine.upgrade(1, { wait: false })).rejects.toThrow(
     "the change to version 2 has not yet deleted the old rows of users",
@@ -53,7 +60,7 @@ test("a pass gets each row once, with an id of its own, and changed sees only wh
         up: {
           ...up,
           counts: (row, { tables, id }) =>
-            row["id"] !== 3 && tables.counts.put({ ...row, paid: Number(row["paid"]) + 1, owed: id }),
+            tables.counts.put({ ...row, ...(row["id"] !== 3 && { paid: 1, owed: id }), note: undefined }),
         },
       },
     },
@@ -72,14 +79,14 @@ test("a timer that meets a closed table fires after the migration", async () => 
     tick: (_: unknown, { tables }: { tables: { people: { delete(key: string): boolean } } }) =>
       tables.people.delete("a"),
   };
-  const { machine, run, rows } = await club({ migrations: { 2: { up } }, timers });
+  const { machine, run, rows } = await club({ migrations: { 2: { up } }, timers }, MAILS, true);
   await run(({ timers }) => timers.tick.set(1, START + 1));
   await machine.upgrade(2, { wait: false });
   await machine.advance(1_001);
   expect(mails(rows("people"))).toBe("bcde");
 });
 
-describe("the trial refuses", () => {
+describe("the build refuses", () => {
   test.each<[string, Passes<Types>, string, string[]?]>([
     [
       "a throw",
@@ -96,7 +103,7 @@ describe("the trial refuses", () => {
     ["a table without a pass", {}, "the row [ 0 ] of users would be deleted"],
     [
       "a new key in the same table",
-      { ...up, counts: (row, { tables }) => tables.counts.put({ ...row, id: 2 }) },
+      { ...up, counts: (row, { tables }) => tables.counts.put({ ...row, id: 2, note: undefined }) },
       "a new key needs a new table",
     ],
   ])("%s, and changes nothing", async (_, passes, text, addresses = MAILS) => {
@@ -111,12 +118,11 @@ describe("the trial refuses", () => {
   });
 
   test("a rollback that loses a field, unless that is accepted", async () => {
-    const counts = (row: Record<string, unknown>, { tables }: Parameters<NonNullable<Passes<Types>["users"]>>[1]) =>
-      tables.counts.put(row);
+    const counts: Passes<Types>["counts"] = (row, { tables }) => tables.counts.put({ ...row, note: undefined });
     const { machine, run } = await club({ migrations: { 2: { up, down: { ...down, counts } } } }, []);
     await machine.upgrade(2);
     await run(({ tables }) => tables.counts.put(count(1, { note: "dear" })));
-    await expect(machine.upgrade(1)).rejects.toThrow("whose note would be lost");
+    await expect(machine.upgrade(1)).rejects.toThrow("the row [ 1 ] of counts would have note: undefined in place of 'dear'");
     await machine.upgrade(1, { acceptLoss: true });
   });
 
@@ -125,7 +131,7 @@ describe("the trial refuses", () => {
     for (const mends of [false, true]) {
       const passes: Passes<Types> = {
         ...up,
-        ...(mends && { counts: (row, { tables }) => row["id"] === 2 && tables.counts.put({ ...row, mail: "b" }) }),
+        ...(mends && { counts: (row, { tables }) => tables.counts.put({ ...row, mail: `m${row["id"]}`, note: undefined }) }),
       };
       const { machine, run } = await begin(later, { migrations: { 2: { up: passes } } });
       await run(({ tables }) => [1, 2].map((id) => tables.counts.put(count(id, { mail: "a" }))));
@@ -136,12 +142,12 @@ describe("the trial refuses", () => {
   });
 });
 
-test("a migration that stops after its dry run loses no row, and goes on when an operator has fixed it", async () => {
+test("a migration that 0.5.0 has begun and that stalls loses no row, and goes on when an operator has fixed it", async () => {
   const users: Passes<Types>["users"] = (row, { tables }) => {
     if (row["mail"] === "b" && tables.counts.size > 0) throw new Error("not b");
     tables.people.put(row);
   };
-  const { machine, run, operator, rows, timers } = await club({ migrations: { 2: { up: { users } } } });
+  const { machine, run, operator, rows, timers } = await club({ migrations: { 2: { up: { users } } } }, MAILS, true);
   const put = (row: Record<string, unknown>) => operator.put("users", row);
   await machine.upgrade(2, { wait: false });
   await expect(put({ id: 3, mail: "x" })).rejects.toThrow("is being migrated");

@@ -3,7 +3,6 @@ import { jobState, service } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
-import { DryRunMemory } from "../../runtime/service/dry-run/dry-run-memory.ts";
 import { stateJsonOf } from "../../runtime/service/inspection/state-json.ts";
 import { ServiceMessages } from "../../runtime/service/messages/service-messages.ts";
 import { timerNamed } from "../../runtime/service/transactions/timer-names.ts";
@@ -160,20 +159,11 @@ test("a timer or a family that the schema lacks is named", () => {
   expect(() => messages.codec("serverRequest")).toThrow(saying("TypeError", "serverRequest"));
 });
 
-test("a dry run whose rows do not fit into the heap fails, even if its handler catches the error", () => {
-  const MiB = 2 ** 20;
-  // The active limit is lower than the configured one, which is its prototype, because the heap is small.
-  const limits = Object.create({ tablesBytesMax: 100 * MiB }, { tablesBytesMax: { value: 10 * MiB } });
-  const memory = new DryRunMemory({ bytes: 7 * MiB } as never, false, undefined);
-  expect(() => [memory.check(limits, 3 * MiB), memory.rethrow()]).not.toThrow();
-  expect(() => memory.check(limits, 3 * MiB + 1)).toThrow(RangeError);
-  expect(() => memory.rethrow()).toThrow(RangeError);
-});
 
-test("a row with a version is not imported while a migration converts its table", async () => {
+test("a row with a version is not imported while a migration that 0.5.0 has begun converts its table", async () => {
   const own: Own = { migrations: { 2: { up: { counts() {} } } } };
   const options = { codec: built.clientCodec(1), version: 1, limits: { rowsRewrittenPerEntryMax: 1 }, twin: false };
-  const { machine, log, begun } = beginTest(() => clubOf(built, own, { oldestVersion: 1 }), options as never);
+  const { machine, log, begun } = beginTest(() => clubOf(built, own, { oldestVersion: 1, hasBatches: true }), options as never);
   await begun;
   const put = (ids: readonly number[]) =>
     log.order({
@@ -223,19 +213,3 @@ test("a cron expression whose last time has passed in its zone, but not in UTC, 
   expect(timers()).toMatchObject([{ key: 1 }]);
 });
 
-test("migration steps may use the heap that is really free, and their refusal names the heap for all rows", () => {
-  const MiB = 2 ** 20;
-  const limits = Object.create({ tablesBytesMax: 100 * MiB }, { tablesBytesMax: { value: 8 * MiB } });
-  const heap = { freeBytes: 5 * MiB, entryRatio: 5, heapFor: (bytes: number) => 50 * MiB + bytes };
-  const memory = new DryRunMemory({ bytes: 7 * MiB } as never, false, heap);
-  const table = { rows: { tree: { size: 0 } }, indexes: new Map(), decode() {}, heapOf: () => MiB };
-  const replaceRow = () => {
-    memory.replaced(table as never, "x".repeat(MiB));
-    memory.check(limits, 0);
-  };
-  expect(replaceRow).toThrow(RangeError);
-  memory.allowBatches();
-  expect(replaceRow).not.toThrow();
-  expect(replaceRow).toThrow(RangeError);
-  expect(memory.stepProblem(0.25)).toMatch(/a heap of about 74 MiB.*STATE_STORAGE=disk/);
-});

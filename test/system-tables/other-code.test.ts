@@ -1,9 +1,8 @@
 /** A service meets stored data, or an entry, that other code has written. */
 import { expect, test, vi } from "vitest";
 import { encodeTablesMessage } from "../../generated/tables/codec.ts";
-import { limits } from "../../runtime/limits.ts";
 import { UnavailableError } from "../../runtime/protocol/member/engine-errors.ts";
-import { migratorOf, REWRITE_TIMER } from "../../runtime/protocol/replicated/migrator.ts";
+import { type Migrator, migratorOf, REWRITE_TIMER } from "../../runtime/protocol/replicated/migrator.ts";
 import type { SystemPort } from "../../runtime/protocol/replicated/system-port.ts";
 import { stateJsonOf } from "../../runtime/service/inspection/state-json.ts";
 import type { ServiceCatalog } from "../../runtime/service/upgrades/layouts.ts";
@@ -103,6 +102,9 @@ test("in format 6, a rewriting goes on that began without system tables", async 
   await code.restore(halfRewritten(), { version: 2 });
   const remainingProblems = () => migratorOf(code)?.remainingProblems(2);
   expect(await remainingProblems()).toHaveLength(1);
-  code.timerFired?.(REWRITE_TIMER, log.member.replicated.dryRunContext(2, limits, 0));
+  // A build gets the context that an entry of its version would have.
+  const build = vi.spyOn(migratorOf(log.member.stateMachine) as Migrator, "build");
+  log.member.replicated.builds.begin(2, { at: 0, index: 1, seed: new Uint8Array(16) });
+  code.timerFired?.(REWRITE_TIMER, build.mock.lastCall?.[0].context as never);
   expect(await remainingProblems()).toEqual([]);
 });

@@ -2,10 +2,9 @@ import { startAdminEndpoint } from "hawser/admin";
 import { connect } from "hawser/client";
 import { type Server, type ServerOptions, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import type { ServiceOptions } from "hawser/service";
 import { onTestFinished } from "vitest";
 import type { BuiltService } from "../support/build-service.ts";
-import { type Club, clubOf, type Own, runner, type Types } from "../support/club.ts";
+import { type Club, type ClubOptions, clubOf, type Own, runner, type Types } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
 import type { Outcome } from "../support/run-hawser.ts";
 
@@ -30,7 +29,7 @@ export function withoutProgress(outcome: Outcome): Outcome {
 export async function serve(
   built: BuiltService<Types>,
   own: Own = {},
-  versions: ServiceOptions = {},
+  versions: ClubOptions = {},
   directory: string = newDirectory(),
   more: Partial<ServerOptions> = {},
 ): Promise<ServedClub> {

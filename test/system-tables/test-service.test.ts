@@ -47,8 +47,8 @@ describe("the service of the guide to exports", () => {
 });
 
 const built = await build(schemaOf(2));
-async function club(own: Own, options: { readonly expectedErrors?: RegExp } = {}) {
-  const make = () => clubOf(built, own, { oldestVersion: 1 });
+async function club(own: Own, options: { readonly expectedErrors?: RegExp } = {}, hasBatches = false) {
+  const make = () => clubOf(built, own, { oldestVersion: 1, hasBatches });
   const machine = await testService(make, { codec: built.clientCodec(1), version: 1, limits, ...options });
   const session = await machine.session();
   return { machine, session, run: runner((command) => session.submit(command)) };
@@ -92,15 +92,16 @@ describe("a handler that throws", () => {
   });
 });
 
-test("upgrade rejects if the migration stalls, and goes on when the row is fixed", async () => {
-  const { machine, run } = await club({
+test("upgrade rejects if a migration in batches stalls, and goes on when the row is fixed", async () => {
+  const own: Own = {
     timers: { tick: (_, { tables }) => tables.counts.put(count(1, { mail: "m" })) },
     migrations: {
       2: {
         up: { users: (row, { tables }) => tables.people.put(row["mail"] === "e" && tables.counts.size > 0 ? {} : row) },
       },
     },
-  });
+  };
+  const { machine, run } = await club(own, {}, true);
   for (const [id, mail] of [..."abcde"].entries()) await machine.operator.put("users", { id, mail });
   await run(({ timers }) => timers.tick.set(1, START + 1));
   await expect(machine.upgrade()).rejects.toThrow("is not complete: migrations.2.up.users fails at the row [ 4 ]");
@@ -112,7 +113,7 @@ test("upgrade rejects if the migration stalls, and goes on when the row is fixed
   expect(machine.tables.counts.byMail.get("m")).toMatchObject({ id: 1 });
 });
 
-test("replayService has the rows of a backup, after all batches of its migration", async () => {
+test("replayService has the rows of a backup, after its migration", async () => {
   const stateMachine = clubOf(built, {}, { version: 1, schemaVersionOf: () => 1 });
   const server = await startServer({
     memberId: "a",

@@ -30,7 +30,7 @@ async function stalled(own: Own = {}, prepare: (context: Context) => unknown = (
     },
     ...own,
   };
-  const club = await begin(built, handlers, { limits: { rowsRewrittenPerEntryMax: 2 } });
+  const club = await begin(built, handlers, { hasBatches: true, limits: { rowsRewrittenPerEntryMax: 2 } });
   const { machine, operator, run, rows } = club;
   await run((context) => [
     [0, 1, 2, 3, 4].map((id) => context.tables.users.put({ id, mail: `${id}` })),

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { build, type Context, count, schemaOf } from "../support/club.ts";
+import { begin, build, type Context, count, type Own, schemaOf } from "../support/club.ts";
 import { CountedClub } from "../support/counted-club.ts";
 import { until } from "../support/until.ts";
 
@@ -51,16 +51,19 @@ test("older code is refused until the newer code has rewritten all keys", async 
   await (await club.start(first)).useKeys(300);
 });
 
-test("a verdict counts all misfits, and passes if versionChanged fixes them with an iterator", async () => {
+test("a verdict counts all misfits, and all values that versionChanged deletes to make them fit", async () => {
   let fixedCount = 600;
-  const { server, run } = await new CountedClub({}).start(second, {
-    versionChanged(_, { tables }) {
+  const own: Own = {
+    versionChanged(from, { tables }) {
+      if (from === 1) return;
       for (const row of Reflect.get(tables.counts, "iterate")({ limit: fixedCount }))
         tables.counts.put({ ...row, note: undefined });
     },
-  });
+  };
+  const { machine, run } = await begin(second, own, { inForce: 2, twin: false });
   await run(fill(1_500, "new"));
-  await expect(server.upgrade({ version: 1 })).rejects.toThrow(/the row \[ 600 \] of counts .*and 899 more/);
+  await expect(machine.upgrade(1)).rejects.toThrow(/the row \[ 600 \] of counts .*and 899 more/);
   fixedCount = 1_500;
-  await server.upgrade({ version: 1 });
+  await expect(machine.upgrade(1)).rejects.toThrow(/upgrading again.* the row \[ 0 \] of counts .*and 1497 more/);
+  await machine.upgrade(1, { acceptLoss: true });
 });

@@ -2,8 +2,8 @@ import { type LogState, type Migrator, migratorOf } from "../../runtime/protocol
 import type { StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
 
 /**
- * Lets the leader of a service begin each migration as 0.5.0 did, in batches, though without its dry run. hawser must still
- * replay, finish and cancel those.
+ * Lets the leader of a service serve the version before a migration, and begin that as 0.5.0 did: in batches, though without
+ * its dry run. hawser must still replay, finish and cancel those.
  */
 export function withBatchedMigrations<Machine extends StateMachine>(machine: Machine): Machine {
   const migrator = migratorOf(machine) as Migrator;
@@ -11,6 +11,7 @@ export function withBatchedMigrations<Machine extends StateMachine>(machine: Mac
   const { follow, needsBuild, build } = Object.getPrototypeOf(migrator) as Migrator;
   const modeOf = system.modeOf.bind(system);
   let log: LogState;
+  migrator.rolls = () => true;
   migrator.follow = (given) => {
     log = given;
     follow.call(migrator, given);

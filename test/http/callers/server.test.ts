@@ -1,3 +1,4 @@
+import { withBatchedMigrations } from "../../../verify/shared/batched-migrations.ts";
 import { connect } from "hawser/client";
 import { type HttpApiOptions, httpApi, type Visitor } from "hawser/http";
 import { ClientKeys } from "hawser/keys";
@@ -374,10 +375,9 @@ describe("a change of version", () => {
   });
 
   test("lets callers wait while a table that the rules read is closed", async () => {
-    // The trial passes, and the migration itself stalls until the test lets it go on.
     let isStalled = () => false;
     const bans = () => isStalled() && JSON.parse("stalled on purpose");
-    const stateMachine = office(guarded, { migrations: { 2: { up: { bans }, down: {} } } });
+    const stateMachine = withBatchedMigrations(office(guarded, { migrations: { 2: { up: { bans }, down: {} } } }));
     const { server, open, order, call } = await start(guarded, { stateMachine });
     await server.upgrade({ version: 1 });
     await order({ type: "Dismiss", user: "nobody" });
@@ -407,7 +407,7 @@ describe("a change of version", () => {
     const bans = () => isStalled() && JSON.parse("stalled on purpose");
     const job = { timeoutMs: 20_000, done() {} };
     const work = { Mail: job, Charge: job };
-    const stateMachine = office(guarded, { work, migrations: { 2: { up: { bans }, down: {} } } });
+    const stateMachine = withBatchedMigrations(office(guarded, { work, migrations: { 2: { up: { bans }, down: {} } } }));
     const { server, open, order, call, take } = await start(guarded, { stateMachine });
     await server.upgrade({ version: 1 });
     await order({ type: "Dismiss", user: "nobody" });
