@@ -18,14 +18,15 @@ on disk. Only its owner can read it. A backup of another service is not replaced
 Usage:
   hawser backup URL... --out FILE [--final]
   hawser backup --kept NAME --etcd URL,URL --out FILE
+  hawser backup --kept FOLDER --out FILE
 
 Options:
   --out FILE          where to write the backup; - is standard output
   --final             start a move: the store stops serving clients for good, so the backup misses nothing. An ordinary
                       backup is written to the same place first, and if that fails, the service keeps running. A pipe
                       is tested with the first bytes only. The command is safe to repeat
-  --kept NAME         copy a backup that a leader has kept in etcd, such as before-log-format-6. It needs no server, and
-                      takes the options of hawser restore for etcd
+  --kept NAME         copy a state that a leader has kept in etcd, such as before-log-format-6, or in a folder ….state.
+                      It needs no server, and takes the options of hawser restore for etcd
 ${operatorUsage}
 
 Exit codes: 0 the backup is complete; 2 no backup was written.

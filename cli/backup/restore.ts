@@ -24,7 +24,7 @@ Usage:
   hawser restore ARCHIVE (--data DIR | --etcd URL,URL | --check) [--at TIME|ENTRY] [--chain NAME]
   hawser restore ARCHIVE (--list | --verify)
 
-FILE is a backup, the directory SNAPSHOTS of a cluster's member, or the file ….manifest of one snapshot in it.
+FILE is a backup, a kept state, the directory SNAPSHOTS of a cluster's member, or the ….manifest of a snapshot in it.
 ARCHIVE is the directory or the s3:// address of BACKUP_TO. HAWSER_BACKUP_KEY or HAWSER_BACKUP_KEY_FILE has its key.
 
 Options:
@@ -150,12 +150,13 @@ async function isArchive(source: string, values: Values): Promise<boolean> {
   // At a first deployment the archive's directory does not exist yet, which counts as an empty archive.
   if (values["if-archived"] && !existsSync(source)) return true;
   const { isMemberSource } = await import("../../runtime/engine/inspection/index.ts");
-  const isMember = await isMemberSource(source);
-  if (!isMember && (await stat(source)).isDirectory()) return true;
+  const { isKeptCheckpoint } = await import("../../runtime/server/backup/kept-checkpoint.ts");
+  const [isMember, isKept] = [await isMemberSource(source), isKeptCheckpoint(source)];
+  if (!isMember && !isKept && (await stat(source)).isDirectory()) return true;
   const stray = (["at", "accept-end", "chain", "take-over", "list", "verify", "if-archived"] as const).find(
     (name) => values[name] !== undefined,
   );
-  const kind = isMember ? "has a member's snapshots" : "is a file";
+  const kind = isMember ? "has a member's snapshots" : isKept ? "is a kept state" : "is a file";
   if (stray !== undefined) throw usageError("restore", `--${stray} needs an archive, and ${source} ${kind}`);
   return false;
 }
@@ -202,6 +203,8 @@ async function backupAt(path: string) {
     const { memberBackup } = await import("./member-backup.ts");
     return { content: () => memberBackup(path), totalBytes: undefined, isPipe: false };
   }
+  const { isKeptCheckpoint, keptBackup } = await import("../../runtime/server/backup/kept-checkpoint.ts");
+  if (isKeptCheckpoint(path)) return { content: () => keptBackup(path), totalBytes: undefined, isPipe: false };
   const file = await stat(path);
   return { content: () => contentOf(path), totalBytes: file.isFile() ? file.size : undefined, isPipe: !file.isFile() };
 }

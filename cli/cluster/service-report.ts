@@ -1,7 +1,7 @@
 import type { AdminStatus } from "../../runtime/admin/answers.ts";
 import type { Problem } from "../../runtime/server/monitoring/problems.ts";
 import { runbookLink } from "../../runtime/server/monitoring/runbook.ts";
-import type { ServerStatus } from "../../runtime/server/monitoring/server-status.ts";
+import type { KeptStateStatus, ServerStatus } from "../../runtime/server/monitoring/server-status.ts";
 import { areOtherStores } from "./admin-client.ts";
 
 /** The answer of an endpoint at `/api/status`. */
@@ -25,9 +25,16 @@ export interface ServiceReport {
   readonly failedTimers: number | null;
   readonly hasBackup: boolean;
   readonly backupAgeMs: number | null;
+  /** The states from before upgrades and rollbacks, oldest first. */
+  readonly keptStates: readonly KeptStateReport[];
   readonly members: readonly MemberReport[];
   readonly problems: readonly LinkedFinding[];
   readonly warnings: readonly LinkedFinding[];
+}
+
+export interface KeptStateReport extends KeptStateStatus {
+  /** The members that list it: one for a state in its directory, and all for a state in etcd. */
+  readonly members: readonly string[];
 }
 
 export interface MemberReport {
@@ -72,10 +79,19 @@ export function reportOf(asked: readonly Asked[], isStrict = false): ServiceRepo
     failedTimers: service?.systemTables?.failedTimers ?? null,
     hasBackup: member?.hasContinuousBackup === true,
     backupAgeMs: member?.continuousBackup ? Math.round(member.continuousBackup.ageMs) : null,
+    keptStates: keptStatesOf(answers),
     members: asked.map((each) => memberOf(each, speaker)),
     problems: findings.filter((finding) => !isWarning(finding)),
     warnings: findings.filter(isWarning),
   };
+}
+
+function keptStatesOf(answers: readonly StatusAnswer[]): readonly KeptStateReport[] {
+  const states = new Map<string, KeptStateReport>();
+  for (const { member } of answers)
+    for (const state of member.keptStates ?? [])
+      states.set(state.place, { ...state, members: [...(states.get(state.place)?.members ?? []), member.memberId] });
+  return [...states.values()].sort((one, other) => one.keptAtUnixMs - other.keptAtUnixMs);
 }
 
 function memberOf(asked: Asked, speaker: StatusAnswer | undefined): MemberReport {

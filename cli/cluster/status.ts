@@ -1,16 +1,24 @@
+import { win32 } from "node:path";
 import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
 import { type Command, parseOptions } from "../command.ts";
 import { sizeOf } from "../describe.ts";
 import { discreet } from "../discreet-command.ts";
 import { escaped } from "../store/log-lines.ts";
 import { endpointsOf, getJson, noEndpoint, operatorOptions, timeoutOf, tokenOf } from "./admin-client.ts";
-import { type Asked, type LinkedFinding, reportOf, type ServiceReport, type StatusAnswer } from "./service-report.ts";
+import {
+  type Asked,
+  type KeptStateReport,
+  type LinkedFinding,
+  reportOf,
+  type ServiceReport,
+  type StatusAnswer,
+} from "./service-report.ts";
 
 export const statusCommand: Command = discreet({
   name: "status",
   summary: "show the members of a running service, and its problems",
-  usage: `Shows the leader, the versions, each member's lag, the store's identity, the clock, failed jobs and the age of the
-continuous backup. Give the admin endpoints of all members.
+  usage: `Shows the leader, the versions, each member's lag, the store's identity, the clock, failed jobs, the age of the
+continuous backup, and the states from before upgrades. Give the admin endpoints of all members.
 
 Usage:
   hawser status URL... [--json] [--strict]
@@ -77,6 +85,7 @@ function linesOf(report: ServiceReport): readonly string[] {
     ...members.flatMap(({ member, stateOnDisk: state }) =>
       state === undefined ? [] : [[`state of ${member}`, `on disk, ${sizeOf(state.bytes)} in ${state.directory}`]],
     ),
+    ...report.keptStates.map((state) => ["kept state", keptText(state)]),
   ];
   const rows = members.map(({ member, url, role, ready, hawserVersion, newestVersion, appliedIndex, lagEntries }) => {
     return [member, url, role, ready ? "yes" : "no", hawserVersion, newestVersion, appliedIndex, lagEntries];
@@ -89,6 +98,14 @@ function linesOf(report: ServiceReport): readonly string[] {
     ...report.warnings.map((warning) => `warning: ${withLink(warning)}`),
     ...(problems.length === 0 ? ["no problems"] : problems.map((problem) => `problem: ${withLink(problem)}`)),
   ];
+}
+
+function keptText({ fromVersion, toVersion, index, expiresAtUnixMs, place, members }: KeptStateReport): string {
+  const change = `${toVersion > fromVersion ? "upgrade" : "rollback"} to ${toVersion}`;
+  const until = new Date(expiresAtUnixMs).toISOString().replace(/\.\d+/, "");
+  // The path is one of the member's machine, whose system may differ from this one.
+  const member = win32.isAbsolute(place) ? ` on ${members.join(" and ")}` : "";
+  return `version ${fromVersion} at entry ${index}, before the ${change}, until ${until} in ${place}${member}`;
 }
 
 function withLink({ text, runbook }: LinkedFinding): string {

@@ -15,7 +15,9 @@ import {
 import type { LogSource } from "../../runtime/engine/inspection/log-source.ts";
 import type { Inspection } from "../../runtime/protocol/replicated/system-port.ts";
 import { type BackupBytes, readBackup } from "../../runtime/server/backup/backup-file.ts";
+import { isKeptCheckpoint, keptBackup, keptSnapshot } from "../../runtime/server/backup/kept-checkpoint.ts";
 import type { Database } from "../../runtime/service/tables/database.ts";
+import { readCheckpoint } from "../../runtime/state/files/with-rows.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { RowFiles } from "./row-files.ts";
 import { type StoredDefinition, storedDefinition } from "./stored-definition.ts";
@@ -75,6 +77,7 @@ async function reading<Result>(
   read: (records: AsyncIterable<SnapshotRecord>) => Promise<Result>,
 ): Promise<Result> {
   try {
+    if (isKeptCheckpoint(path)) return await read(keptRecords(path, rows));
     const isStore = (await stat(path)).isDirectory() || (await isMemberSource(path));
     const records = isStore ? directoryRecords(path, rows) : backupRecords(fileBytes(path));
     return await read(records);
@@ -147,6 +150,14 @@ export async function* backupRecords(bytes: BackupBytes): AsyncGenerator<Snapsho
 /** Opens the file only when it is read, because a stream that fails without a reader would end the process. */
 export async function* fileBytes(path: string): AsyncGenerator<Uint8Array> {
   yield* createReadStream(path);
+}
+
+async function* keptRecords(folder: string, rows: RowTarget): AsyncGenerator<SnapshotRecord> {
+  for await (const record of backupRecords(rows === "records" ? keptBackup(folder) : keptSnapshot(folder))) {
+    if (record.type === "Checkpoint" && rows instanceof RowFiles)
+      rows.useCheckpoint(await readCheckpoint(folder, record));
+    yield record;
+  }
 }
 
 async function* directoryRecords(path: string, rows: RowTarget): AsyncGenerator<SnapshotRecord> {

@@ -1,5 +1,6 @@
 import type { Finding } from "../../runtime/engine/compaction/index.ts";
-import { type Command, parseOptions, usageError } from "../command.ts";
+import type { EtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
+import { type Command, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { asCommandError } from "../describe.ts";
 import { countText } from "../schema/schema-file.ts";
 import { escaped } from "./log-lines.ts";
@@ -10,8 +11,8 @@ export const compactCommand: Command = {
   summary: "remove the bytes of deleted rows from a stopped server's directory",
   usage: `Rewrites the store of a stopped server, with only its snapshot and the log after it. This removes free pages,
 write-ahead files and the remains of older snapshots, which can all contain deleted rows, and frees their space. The
-disk needs space for a second copy. It also deletes the backups in kept/, which a rollback to an older hawser needs.
-After a kill or a failure the store is intact, and you can repeat the command.
+disk needs space for a second copy. It also deletes the states that were kept before upgrades, rollbacks and a new log
+format. After a kill or a failure the store is intact, and you can repeat the command.
 
 Stop the server cleanly first, because that replaces the log by a snapshot. Stored answers, idempotency keys, jobs and
 timers belong to the state, and stay. docs/operating/erasing.md names every place that can hold a deleted row.
@@ -20,11 +21,14 @@ In the snapshot directory of a cluster's member it deletes incomplete snapshots.
 deletes those before the one that the member has promised to the others.
 
 A state on disk is copied into new files, which needs the server's Node and RocksDB's binding. In a cluster that needs
---etcd too, because the member then promises the new files. Nothing else changes in etcd.
+--etcd too, because the member then promises the new files.
+
+With --etcd it also deletes the states that are kept in etcd. Without DIR it does only that, and the servers may run.
 
 Usage:
   hawser compact DIR [--find TEXT]...
   hawser compact DIR --etcd URL,URL --member NAME [--find TEXT]...
+  hawser compact --etcd URL,URL
 
 Options:
   --find TEXT             afterwards searches all files for these bytes in UTF-8, and says where they still are
@@ -41,9 +45,11 @@ Example:
     const { values, positionals } = parseOptions("compact", args, { ...storeOptions, ...own });
     const { data, find: texts = [], member: memberId } = values;
     const [directory, ...more] = data === undefined ? positionals : [data, ...positionals];
+    const store = selectedStore({ ...values, data: undefined });
+    if (directory === undefined && memberId === undefined && texts.length === 0 && store?.kind === "etcd")
+      return deleteKeptInEtcd(store.options, output);
     if (!directory || more.length > 0) throw usageError("compact", "compact needs one directory");
     if (texts.includes("")) throw usageError("compact", "--find is empty");
-    const store = selectedStore({ ...values, data: undefined });
     if ((store === undefined) !== (memberId === undefined))
       throw usageError("compact", "--etcd and --member must be given together");
     const member = store?.kind === "etcd" && memberId !== undefined ? { ...store.options, memberId } : undefined;
@@ -63,6 +69,17 @@ Example:
     return isMissed && !has(["laterEntries", "severalSnapshots", "hardLinks", "linkedCheckpoint"]) ? 0 : 1;
   },
 };
+
+async function deleteKeptInEtcd(options: Omit<EtcdEngineOptions, "memberId">, output: CommandOutput): Promise<0> {
+  const { compactEtcd } = await import("../../runtime/engine/compaction/index.ts");
+  try {
+    for await (const finding of compactEtcd(options)) output.print(lineOf(finding, false));
+  } catch (error) {
+    throw asCommandError(error);
+  }
+  output.print("etcd has no kept state now. docs/operating/erasing.md says how to clear its log and its history.");
+  return 0;
+}
 
 /** Formats a finding. The line never quotes a search text, because the output may go into a log. */
 function lineOf(finding: Finding, isMemberNamed: boolean): string {

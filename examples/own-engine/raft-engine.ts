@@ -3,6 +3,7 @@ import {
   AmbiguousCommitError,
   type Application,
   type ConsensusEngine,
+  type KeptStates,
   type Leadership,
   type LogPosition,
   type MemberNotes,
@@ -16,6 +17,19 @@ export class RaftEngine implements ConsensusEngine {
   readonly notes: MemberNotes = {
     post: async (note) => void this.#raft.metadata.set(this.#raft.id, note),
     read: async () => new Map(this.#raft.metadata),
+  };
+  readonly keptStates: KeptStates = {
+    keep: async (name, frames, label) => {
+      const all: Uint8Array[] = [];
+      for await (const frame of frames) all.push(frame);
+      this.#raft.storage.kept.set(name, { frames: all, label });
+      return `${name} of ${this.#raft.id}`;
+    },
+    list: async () =>
+      [...this.#raft.storage.kept].flatMap(([name, { label }]) =>
+        label === undefined ? [] : { name, label, place: `${name} of ${this.#raft.id}` },
+      ),
+    delete: async (name) => void this.#raft.storage.kept.delete(name),
   };
   leadership: Leadership = { role: "follower" };
   readonly #raft: Raft;

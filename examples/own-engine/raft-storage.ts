@@ -20,6 +20,11 @@ export class RaftStorage {
   snapshot: Snapshot = { index: 0, term: 0, chunks: [] };
   /** The entries after the snapshot. */
   entries: RaftEntry[] = [];
+  /** The backups that this member has taken as the leader, by their names. They are not replicated. */
+  readonly kept = new Map<
+    string,
+    { readonly frames: readonly Uint8Array[]; readonly label?: Uint8Array | undefined }
+  >();
 
   get lastIndex(): number {
     return this.snapshot.index + this.entries.length;

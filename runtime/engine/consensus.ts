@@ -123,7 +123,10 @@ export interface ConsensusEngine {
   readonly home?: StoreHome | undefined;
   /** @internal Where a service can keep its rows and keys on disk. */
   readonly stateHome?: StateHome | undefined;
-  /** The leader stores a backup here before it adopts a newer format of the log. Without it, only an operator can do that. */
+  /**
+   * The leader stores a backup here before it changes the version or the format of the log. Without it, either needs an
+   * operator who accepts the loss. For a change of version a continuous backup does too.
+   */
   readonly keptStates?: KeptStates | undefined;
   /**
    * One short note of each member, outside the log. The leader learns from them what the other members can run, so a
@@ -138,8 +141,23 @@ export interface ConsensusEngine {
 
 /** A place for the backups that a leader takes by itself, before a change that cannot be undone. */
 export interface KeptStates {
-  /** Stores the frames of a backup durably, in place of an earlier one of that name. Resolves with where an operator finds it. */
-  keep(name: string, frames: AsyncIterable<Uint8Array>): Promise<string>;
+  /**
+   * Stores the frames of a backup and its short label durably, in place of an earlier backup of that name. Resolves with where
+   * an operator finds it.
+   */
+  keep(name: string, frames: AsyncIterable<Uint8Array>, label?: Uint8Array): Promise<string>;
+  /** The complete backups that have a label, and that this member can delete. Every member calls this about once a minute. */
+  list(): Promise<readonly KeptState[]>;
+  /** Deletes a backup with its label, if it exists. Followers call this too. */
+  delete(name: string): Promise<void>;
+}
+
+/** A backup in `KeptStates`. */
+export interface KeptState {
+  readonly name: string;
+  readonly label: Uint8Array;
+  /** Where an operator finds it. */
+  readonly place: string;
 }
 
 /** @internal A place for the state on disk. */

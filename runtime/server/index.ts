@@ -12,6 +12,7 @@ export {
   type EngineErrorCode,
   type EngineFigures,
   type Entry,
+  type KeptState,
   type KeptStates,
   type Leadership,
   type LoadProgress,

@@ -409,8 +409,13 @@ const serverLines: Lines<ServerReport> = {
   },
   stateKept: {
     level: "info",
-    message: "a backup is kept for a rollback to an older hawser",
+    message: "the state is kept, before a change of the version or of the log's format",
     fields: ({ index, place }) => ({ index, place }),
+  },
+  stateNotKept: {
+    level: "warn",
+    message: "the version changes, although the state from before is not kept",
+    fields: ({ version, problem }) => ({ version, problem: loggedText(problem) }),
   },
   snapshotSkipped: {
     level: ({ timeoutMs }) => (timeoutMs === undefined ? "info" : "warn"),

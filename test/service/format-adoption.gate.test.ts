@@ -204,7 +204,8 @@ describe("a cluster", () => {
       const machine = desk();
       const stateMachine = Object.assign(machine, { snapshotView: () => [...(machine.snapshot() as Uint8Array[])] });
       const own = { memberId, members, address: members[memberId], stateMachine, logFormatMax, onReport() {} };
-      const server = await startServer({ ...own, engine: Object.assign(engine, { keptStates: { keep } }) });
+      const keptStates = { ...engine.keptStates, keep };
+      const server = await startServer({ ...own, engine: Object.assign(engine, { keptStates }) });
       onTestFinished(() => server.stop());
       running[memberId] = { server };
       return { server };

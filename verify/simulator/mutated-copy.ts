@@ -26,6 +26,7 @@ const copied = [
   "generated/page-cursor",
   "generated/app-link",
   "generated/suspect-call",
+  "generated/kept-state",
   "test/support/deployed-client.ts",
   "test/support/deployed-server.ts",
   "test/support/heap-store.ts",

@@ -2,14 +2,14 @@
 
 import { readdir, realpath, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
+import { ignoreMissing, STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
 import { isCallMark } from "../call-marks.ts";
 import { EngineError } from "../consensus.ts";
 import { errorCodeOf, unusableDirectory } from "../data-directory.ts";
 import { isFlag } from "../directory-lock.ts";
 import type { EtcdEngineOptions } from "../etcd/options.ts";
 import { isSnapshotFile } from "../etcd/snapshots/snapshot-files.ts";
-import { isKeptFile, KEPT_FOLDER } from "../kept-files.ts";
+import { KEPT_FOLDER, keptFoldersOf, keptKindOf } from "../kept-files.ts";
 import { isHomeMark } from "../lmdb/home-mark.ts";
 import { compactStore } from "../lmdb/lmdb-compaction.ts";
 import { dataFile } from "../lmdb/lmdb-data-file.ts";
@@ -55,7 +55,8 @@ export async function* compactDirectory(path: string, { texts, member }: Compact
     }
     if (hasSnapshots) yield* compactSnapshots(directory, member, search, state);
     // The compaction has shown that no server uses the directory.
-    if (names.includes(KEPT_FOLDER)) yield* deleteKeptStates(join(directory, KEPT_FOLDER));
+    for (const folder of keptFoldersOf(directory)) yield* deleteKeptStates(folder);
+    if (member !== undefined) yield* compactEtcd(member);
     yield* state.survey(search);
     for (const name of (await readdir(directory)).sort()) {
       const isOwn =
@@ -80,10 +81,17 @@ export async function* compactDirectory(path: string, { texts, member }: Compact
   }
 }
 
+/** Deletes the states that leaders have kept in etcd. Servers may run meanwhile. Throws like `compactDirectory`. */
+export async function* compactEtcd(options: Omit<EtcdEngineOptions, "memberId">): AsyncIterable<Finding> {
+  // Loaded on demand, because the etcd client needs packages that a single-machine installation lacks.
+  const { deleteKeptKeys } = await import("../inspection/etcd-source.ts");
+  for (const path of await deleteKeptKeys(options)) yield { type: "keptState", path };
+}
+
 async function* deleteKeptStates(folder: string): AsyncIterable<Finding> {
-  for (const name of (await readdir(folder)).sort()) {
-    const path = join(folder, name);
-    if (isKeptFile(name)) await rm(path);
-    yield { type: isKeptFile(name) ? "keptState" : "foreignFile", path };
+  for (const name of ((await readdir(folder).catch(ignoreMissing)) ?? []).sort()) {
+    const [path, kind] = [join(folder, name), keptKindOf(name)];
+    if (kind !== undefined) await rm(path, { recursive: true });
+    if (kind !== "label") yield { type: kind === "state" ? "keptState" : "foreignFile", path };
   }
 }

@@ -17,6 +17,7 @@ import { STATE_NOTE_FILES } from "../../state/files/state-notes.ts";
 import { checkpointOf, readCheckpoint } from "../../state/files/with-rows.ts";
 import { removeTemporaryStores } from "../../state/files/working-store.ts";
 import type { Key } from "../../state/tree.ts";
+import { KEPT_FOLDER } from "../kept-files.ts";
 import type { OutsideFiles } from "../lmdb/lmdb-compaction.ts";
 import { rewriteCheckpoint } from "./checkpoint-rewrite.ts";
 import type { Finding } from "./findings.ts";
@@ -77,7 +78,7 @@ export class StateFolder implements OutsideFiles {
     if (this.#linkCount > 0) yield { type: "linkedCheckpoint", count: this.#linkCount };
     for (const name of ((await readdir(this.path).catch(ignoreMissing)) ?? []).sort()) {
       const type = indexOfCheckpoint(name) === undefined ? "foreignFile" : "oldCheckpoint";
-      if (name !== this.#fresh?.name && !Object.values(STATE_NOTE_FILES).includes(name))
+      if (name !== this.#fresh?.name && name !== KEPT_FOLDER && !Object.values(STATE_NOTE_FILES).includes(name))
         yield { type, path: join(this.path, name) };
     }
     const count = this.#fresh === undefined || search.isEmpty ? 0 : await this.#countInKeys(this.#fresh, search);

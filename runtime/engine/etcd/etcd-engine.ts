@@ -34,7 +34,7 @@ import { EtcdCore } from "./core/etcd-core.ts";
 import type { EtcdEffect, EtcdEvent } from "./core/etcd-events.ts";
 import { usableCopies } from "./core/snapshot-search.ts";
 import { EndpointSurvey } from "./endpoint-survey.ts";
-import { keptKeys } from "./kept-keys.ts";
+import { keptBesideKeys, keptKeys } from "./kept-keys.ts";
 import { limits } from "./limits.ts";
 import type { CheckedEtcdEngineOptions, CheckedSnapshotOptions } from "./options.ts";
 import { PendingAnswers } from "./pending-answers.ts";
@@ -130,14 +130,14 @@ export class EtcdEngine implements ConsensusEngine {
     const onReport = (report: EngineReport) => this.#report(report);
     this.#isInEtcd = snapshots?.inEtcd !== false;
     this.stateHome = snapshots && this.#newStateHome(snapshots, storedMarks(noting));
-    this.keptStates = snapshots
-      ? keptFiles(snapshots.directory)
-      : keptKeys({
-          ...noting,
-          authority: () => this.#core?.authority,
-          // Some versions of etcd tell their size only to root. A state that fits then still has space for two snapshots.
-          freeBytes: () => storageQuotaBytes - (this.#storageMonitor.storageBytes ?? storageQuotaBytes / 2),
-        });
+    const keptInEtcd = keptKeys({
+      ...noting,
+      authority: () => this.#core?.authority,
+      // Some versions of etcd tell their size only to root. A state that fits then still has space for two snapshots.
+      freeBytes: () => storageQuotaBytes - (this.#storageMonitor.storageBytes ?? storageQuotaBytes / 2),
+      compact: (revision) => this.#compaction.compact(revision),
+    });
+    this.keptStates = snapshots ? keptBesideKeys(keptFiles(snapshots.directory), keptInEtcd) : keptInEtcd;
     this.#logWindow = new LogWindow(storageQuotaBytes * limits.etcdLagQuotaFraction);
     const client = this.#client;
     const compaction = new HistoryCompaction(client, onReport);

@@ -77,6 +77,17 @@ export function withKeptFrames<Result>(
   });
 }
 
+/** Deletes all backups that leaders have kept in etcd, and resolves with their prefixes. Throws like `openEtcdSource`. */
+export function deleteKeptKeys(options: Omit<EtcdEngineOptions, "memberId">): Promise<readonly string[]> {
+  return withReader(options, async (reader) => {
+    // A mistyped prefix must not look like a finished erasure.
+    await reader.open();
+    const prefixes = await reader.deleteKept();
+    reader.close();
+    return prefixes;
+  });
+}
+
 /** Connects to etcd. The connection is closed if `use` fails. */
 async function withReader<Result>(
   options: Omit<EtcdEngineOptions, "memberId">,
@@ -156,6 +167,15 @@ class Reader {
         throw new EngineError("ERR_STORE_FAILED", `etcd has no backup ${name} under ${this.#prefix}: ${advice}`);
       }
     }
+  }
+
+  async deleteKept(): Promise<readonly string[]> {
+    const { key: start } = this.#transactions.keys.kept;
+    const deleted = pageOf(await this.#ask(this.#transactions.readKeptKeys()));
+    await this.#ask(this.#transactions.forgetAllKept());
+    const names = new Set(deleted.map(({ key }) => key.slice(0, key.indexOf("/", start.length) + 1)));
+    names.delete(this.#transactions.keys.keptLabels.key);
+    return [...names];
   }
 
   close(): void {

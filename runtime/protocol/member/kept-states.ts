@@ -1,6 +1,9 @@
+/** Decides whether a change of version needs a kept state, from which an operator can repair what the change gets wrong. */
 import { migratorOf, type VersionChange } from "../replicated/migrator.ts";
+import { textOfThrown } from "../shared/thrown-text.ts";
+import { EngineError, NotLeaderError } from "./engine-errors.ts";
 import type { MemberContext } from "./member-context.ts";
-import type { Procedure } from "./procedures.ts";
+import { outcomeOf, type Procedure } from "./procedures.ts";
 import type { Snapshots } from "./snapshots.ts";
 
 interface Parts {
@@ -8,12 +11,49 @@ interface Parts {
   readonly snapshots: Snapshots;
 }
 
-/** Keeps a backup of the present state, from which an operator can repair what a change of version has got wrong. */
-export function* keepStateBefore({ member, snapshots }: Parts, { to }: VersionChange): Procedure {
-  const { replicated, engine, stateMachine } = member.options;
+/**
+ * Keeps the present state. Throws `EngineError` if that fails, unless the change accepts a loss.
+ *
+ * Call this while commands are held if the change rewrites values, because the kept state must have each of them. Otherwise
+ * call it before, so that commands go on during the copy.
+ */
+export function* keepStateBefore(parts: Parts, { to, acceptsLoss }: VersionChange): Procedure {
+  const { member } = parts;
+  const { replicated, stateMachine, versions } = member.options;
   const from = replicated.service.version;
-  if (replicated.appliedIndex === 0 || from === to || engine.keepsStates !== true) return;
-  if (migratorOf(stateMachine) === undefined) return;
-  const kept = yield* snapshots.keep(`before-version-${to}`, () => replicated.service.version === from);
-  member.report({ type: "stateKept", ...kept });
+  if (replicated.appliedIndex === 0 || from === to || replicated.service.isRetired) return;
+  // Only a service can write the state of a version that its code lacks. No operator could change that, so it is no refusal.
+  const canWrite = from >= versions.oldestVersion || migratorOf(stateMachine) !== undefined;
+  const problem = yield* keep(parts, from, to, canWrite);
+  if (problem === undefined) return;
+  if (canWrite && !acceptsLoss) {
+    const refusal = `version ${from} stays active, because its state cannot be kept before the change to version ${to}`;
+    throw new EngineError("ERR_STATE_MACHINE_VERSION", `${refusal}: ${problem}. ${WITHOUT_STATE}`);
+  }
+  member.report({ type: "stateNotKept", version: from, problem });
 }
+
+/** Returns why the state is not kept, if it should be. */
+function* keep(
+  { member, snapshots }: Parts,
+  from: number,
+  to: number,
+  canWrite: boolean,
+): Procedure<string | undefined> {
+  const { keepsStates, needsKeptStates } = member.options.engine;
+  if (keepsStates !== true) return needsKeptStates === true ? NO_PLACE : undefined;
+  if (!canWrite)
+    return `this state machine cannot write snapshots of version ${from}, which is below its oldestVersion`;
+  const outcome = yield* outcomeOf(snapshots.keepVersion(from, to));
+  if ("value" in outcome) {
+    member.report({ type: "stateKept", ...outcome.value });
+    return undefined;
+  }
+  // A refusal would stop a member whose code lacks the version, although the next leader can keep the state.
+  if (outcome.error instanceof NotLeaderError || member.isStopping) throw outcome.error;
+  member.assertLeader();
+  return textOfThrown(outcome.error);
+}
+
+const NO_PLACE = "the engine has no keptStates, and the server no continuous backup: add one of them";
+const WITHOUT_STATE = "To go on with a backup of your own, add --accept-loss";

@@ -40,6 +40,8 @@ export interface MemberOptions extends MemberState {
     readonly invites?: boolean;
     readonly expectsPauses?: boolean;
     readonly keepsStates?: boolean;
+    /** Whether a change of version would otherwise destroy the only lasting copy of the state. */
+    readonly needsKeptStates?: boolean;
     /** Whether the store was a copy when this member opened it. */
     readonly wasCopy?: () => boolean;
   };
@@ -244,7 +246,7 @@ export type MemberRequest =
   /** Pass the state, as it is now, to the caller of `backup`. */
   | { readonly type: "copyState"; readonly copyId: number }
   /** Let the engine keep a backup of the state as it is now. The result says where it is. */
-  | { readonly type: "keepState"; readonly name: string }
+  | { readonly type: "keepState"; readonly name: string; readonly change?: KeptChange }
   | { readonly type: "postNote"; readonly note: Uint8Array }
   | { readonly type: "readNotes" }
   | { readonly type: "quarantine"; readonly index: number }
@@ -255,6 +257,14 @@ export type MemberRequest =
   | { readonly type: "adoptLocation" }
   | { readonly type: "startDryRun"; readonly change: DryRunInput }
   | { readonly type: "remainingProblems"; readonly version: number };
+
+/** The change of version before which a state is kept. */
+export interface KeptChange {
+  readonly from: number;
+  readonly to: number;
+  /** No entry after this one has changed the version. */
+  readonly unchangedSince: number;
+}
 
 /** The results of the requests that have one. */
 export interface Results {

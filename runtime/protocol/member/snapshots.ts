@@ -32,6 +32,8 @@ export class Snapshots {
   /** The last entry that has changed the state, and the last one that a stored snapshot is known to contain. */
   #changedIndex = 0;
   #savedIndex = 0;
+  /** The active version, and an entry since which this process knows it to be active. */
+  #version = { number: 0, since: 0 };
   #hasFailed = false;
   #isLeaving = false;
   #isRequested = false;
@@ -56,7 +58,9 @@ export class Snapshots {
   changed(byteLength: number): void {
     this.#entries += 1;
     this.#bytes += byteLength;
-    this.#changedIndex = this.#member.replicated.appliedIndex;
+    const { appliedIndex, service } = this.#member.replicated;
+    this.#changedIndex = appliedIndex;
+    if (service.version !== this.#version.number) this.#version = { number: service.version, since: appliedIndex };
   }
 
   /** Begins to count again, because the present state is that of a snapshot. */
@@ -65,7 +69,9 @@ export class Snapshots {
     this.#hasFailed = false;
     this.#entries = 0;
     this.#bytes = 0;
-    this.#savedIndex = this.#member.replicated.appliedIndex;
+    const { appliedIndex, service } = this.#member.replicated;
+    this.#savedIndex = appliedIndex;
+    this.#version = { number: service.version, since: appliedIndex };
   }
 
   stateRead(byteLength: number): void {
@@ -154,6 +160,15 @@ export class Snapshots {
   *keep(name: string, isWanted: () => boolean): Procedure<{ readonly index: number; readonly place: string }> {
     const { index, result } = yield* this.#copy({ type: "keepState", name }, isWanted);
     return { index, place: result };
+  }
+
+  /** Like `keep`, before a change of version. A state on disk is kept as a checkpoint, so this waits for no backup of it. */
+  *keepVersion(from: number, to: number): Procedure<{ readonly index: number; readonly place: string }> {
+    yield* until(this.#isIdle);
+    const { appliedIndex: index, service } = this.#member.replicated;
+    if (!this.#maySave || service.version !== from) throw new UnavailableError("this member cannot copy its state now");
+    const change = { from, to, unchangedSince: this.#version.since };
+    return { index, place: yield* this.#read({ type: "keepState", name: `version-${from}-to-${to}`, change }) };
   }
 
   *#copy<Request extends MemberRequest>(

@@ -37,6 +37,7 @@ export interface BackupInfo {
 /** The records of one chunk of a backup. */
 export interface BackupPart {
   readonly format: LogFormat;
+  readonly chunk: Uint8Array;
   /** The first part begins with `Start`, and in format 2 continues with `Service`. The last one ends with `End`. */
   readonly records: readonly SnapshotRecord[];
   /** Its counts and its length include this part, and nothing after it. */
@@ -137,7 +138,7 @@ class Contents {
     if (message.records.length === 0) throw damaged("a chunk of its snapshot is empty");
     if (this.#recordCount === 0 && version > 1 && message.records[1]?.type !== "Service") throw outOfOrder();
     for (const record of message.records) this.#count(record);
-    return { format: this.#format, records: message.records, info: { ...this.info } };
+    return { format: this.#format, chunk, records: message.records, info: { ...this.info } };
   }
 
   #count(record: SnapshotRecord): void {

@@ -213,6 +213,8 @@ export class MemberParts {
         invites: engine.invite !== undefined,
         expectsPauses: engine.expectPause !== undefined,
         keepsStates: engine.keptStates !== undefined,
+        // Only an engine that stores nothing has one member and no place for states.
+        needsKeptStates: engine.isSingleMember !== true && options.continuousBackup === undefined,
         savesOnEveryMember: engine.savesOnEveryMember === true,
         wasCopy: () => engine.home?.wasCopy === true,
       },

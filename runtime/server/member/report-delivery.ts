@@ -135,6 +135,8 @@ function otherProblemOf(report: ServerReport): string | undefined {
       return report.at === undefined ? report.problem : `${report.problem} (at ${report.at})`;
     case "callSkipped":
       return `${report.handler} did not end in entry ${report.index}, so that call was skipped`;
+    case "stateNotKept":
+      return `the state of version ${report.version} is not kept: ${report.problem}`;
     case "backupFailed":
       return `the continuous backup has a problem: ${report.problem}`;
     case "backupWarning":

@@ -44,6 +44,8 @@ export interface ServerStatus {
   readonly isMigrationStalled?: boolean;
   /** @internal Where the rows and keys are, and the size of their files at the last checkpoint. Left out if they are in memory. */
   readonly stateOnDisk?: { readonly directory: string; readonly bytes: number };
+  /** @internal The states from before changes of version that this member can reach. Left out if there are none. */
+  readonly keptStates?: readonly KeptStateStatus[];
   /** @internal The indexes that this member is building. Left out if there are none. */
   readonly unbuiltIndexes?: readonly IndexProgress[];
   /** @internal The newest version that this member's code has. Left out if the server does not know. */
@@ -81,6 +83,19 @@ export interface ServerStatus {
   readonly committedIndex: number | undefined;
   /** Number of the cluster's sessions, as far as this member has applied the log. */
   readonly sessionCount: number;
+}
+
+/** @internal The state from before an upgrade or a rollback. */
+export interface KeptStateStatus {
+  readonly name: string;
+  /** A path on the member's machine, or a text of the engine. */
+  readonly place: string;
+  readonly fromVersion: number;
+  readonly toVersion: number;
+  /** The last entry that it contains. */
+  readonly index: number;
+  readonly keptAtUnixMs: number;
+  readonly expiresAtUnixMs: number;
 }
 
 /** The progress of a member that loads its state. */

@@ -1,6 +1,8 @@
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { EngineError, type SnapshotRef, type StateHome } from "../../engine/consensus.ts";
+import { EngineError, type SnapshotRef, type StateHome, UnavailableError } from "../../engine/consensus.ts";
 import { prepareDataDirectory, unusableDirectory } from "../../engine/data-directory.ts";
+import { keepFolder } from "../../engine/kept-files.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { DiskBudget } from "../../protocol/server/disk-budget.ts";
@@ -22,7 +24,7 @@ import { checkpointOf, withRows } from "../../state/files/with-rows.ts";
 import { removeTemporaryStores, WorkingStore } from "../../state/files/working-store.ts";
 import { type StoredState, tableStorageOf } from "../../state/stored-state.ts";
 import { limits } from "../limits.ts";
-import { restoreSnapshot, type SnapshotView, viewBeside } from "../snapshots/snapshot.ts";
+import { restoreSnapshot, type SnapshotView, viewBeside, viewBesideOfAnyVersion } from "../snapshots/snapshot.ts";
 import { DiskSpace } from "./disk-space.ts";
 import { FileCheck } from "./file-check.ts";
 import { programId } from "./program-id.ts";
@@ -223,6 +225,36 @@ export class StateStorage {
         await removeDirectory(join(this.#directory, name));
   }
 
+  /**
+   * Keeps the present state on disk as a checkpoint of its own, and resolves with its folder. `write` adds the snapshot to
+   * that folder. `freeSpace` may delete other kept states.
+   */
+  async keep(
+    name: string,
+    label: Uint8Array,
+    freeSpace: () => Promise<void>,
+    write: (view: SnapshotView, folder: string) => Promise<void>,
+  ): Promise<string> {
+    const working = this.#working as WorkingStore;
+    if (this.damage !== undefined) throw new EngineError("ERR_STORE_FAILED", this.damage);
+    checkDescriptors(this.#directory);
+    const { view, summary } = viewBesideOfAnyVersion(this.#options.state, working.state);
+    let hasBegun = false;
+    try {
+      return await keepFolder(this.#directory, name, label, async (folder) => {
+        await mkdir(folder, 0o700);
+        hasBegun = true;
+        const checkpoint = await working.checkpoint(view.appliedIndex, this.#storeId, summary, false, folder);
+        await freeSpace();
+        this.#checkSpaceToKeep();
+        await write({ ...view, checkpoint }, folder);
+      });
+    } finally {
+      if (!hasBegun) working.cancelCheckpoint();
+      view.sessions.return();
+    }
+  }
+
   /** Lets a backup read the whole state. No answer depends on that, so damage fails only the backup. */
   async copy(read: (view?: SnapshotView) => Promise<void>, view: () => SnapshotView): Promise<void> {
     await read(this.#working?.state.store.copyApart(view, (cause) => this.#backupFailed(cause)));
@@ -274,6 +306,16 @@ export class StateStorage {
 
   get #storeId(): string | undefined {
     return this.#options.state.replicated.service.identity?.storeId;
+  }
+
+  /** Hard links take no space at first, but they keep each file that the working store replaces later. */
+  #checkSpaceToKeep(): void {
+    this.space.measure();
+    const lackingMiB = Math.ceil((this.location.bytes - this.budget.roomBytes) / MiB);
+    if (lackingMiB > 0)
+      throw new UnavailableError(
+        `${this.#directory} lacks space for a second copy of its files: free ${lackingMiB} MiB`,
+      );
   }
 
   #isForeign(storeId: string | undefined): boolean {

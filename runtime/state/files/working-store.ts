@@ -97,20 +97,30 @@ export class WorkingStore {
     return (this.#slice ?? sleep(WAIT_MS)).then(() => this.room());
   }
 
-  /** Completes the checkpoint that the store has begun. It is durable when this resolves. `compacts`: first drop deleted rows. */
+  /**
+   * Completes the checkpoint that the store has begun. It is durable when this resolves. `compacts`: first drop deleted rows.
+   * `parent`: the folder that gets it.
+   */
   checkpoint(
     index: number,
     storeId: string | undefined,
     state: StateSummary,
     compacts = false,
+    parent: string = this.#options.directory,
   ): Promise<CheckpointRef> {
-    const made = this.#makeCheckpoint(newCheckpointName(index), storeId, state, compacts);
+    const made = this.#makeCheckpoint(parent, newCheckpointName(index), storeId, state, compacts);
     this.#checkpointing = made
       .catch(() => {})
       .then(() => {
         this.#checkpointing = undefined;
       });
     return made;
+  }
+
+  /** Ends the checkpoint that the store has begun, so that later changes are written again. */
+  cancelCheckpoint(): void {
+    this.state.store.endCheckpoint();
+    this.#write();
   }
 
   /** Closes the store, and deletes it unless its files may be the last copy. Its checkpoints stay. */
@@ -124,12 +134,13 @@ export class WorkingStore {
   }
 
   async #makeCheckpoint(
+    parent: string,
     name: string,
     storeId: string | undefined,
     state: StateSummary,
     compacts: boolean,
   ): Promise<CheckpointRef> {
-    const directory = join(this.#options.directory, name);
+    const directory = join(parent, name);
     try {
       await this.#linkFiles(directory, compacts);
       this.files = await describeFiles(directory, this.files);

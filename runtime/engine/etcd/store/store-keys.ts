@@ -15,6 +15,7 @@
  * - `member/<member>`: the note of a member for the others.
  * - `poor-storage/<member>`: exists while a member's storage is short of space or damaged.
  * - `query/<member>`: the queries that may have stopped a member.
+ * - `retained/.labels/<name>`: the label of a kept backup. It is empty until all frames are written.
  * - `retained/<name>/<position>`: the frames of a backup that a leader has kept.
  * - `snapshot`: identifies the chunks that form the current snapshot, or says that the members have the snapshots.
  * - `snapshots/<member>`: the snapshot on a member's disk.
@@ -114,6 +115,20 @@ export class StoreKeys {
   /** The range of all frames of a kept backup. */
   keptFrames(name: string): { readonly key: string; readonly rangeEnd: string } {
     return { key: `${this.#kept}${name}/`, rangeEnd: `${this.#kept}${name}0` };
+  }
+
+  keptLabel(name: string): string {
+    return `${this.#kept}.labels/${name}`;
+  }
+
+  /** The range of the keys of `keptLabel`. */
+  get keptLabels(): { readonly key: string; readonly rangeEnd: string } {
+    return this.keptFrames(".labels");
+  }
+
+  /** The range of all kept backups and their labels. */
+  get kept(): { readonly key: string; readonly rangeEnd: string } {
+    return { key: this.#kept, rangeEnd: `${this.#kept.slice(0, -1)}0` };
   }
 
   /** The key of a member's note. */

@@ -405,8 +405,30 @@ export class StoreTransactions {
     return { compare: guard, success: [{ type: "put", key, value: frame }], failure: [] };
   }
 
+  /** Replaces or deletes the label of a kept backup. */
+  labelKept(guard: readonly Compare[], name: string, value: Uint8Array | undefined): Transaction {
+    const key = this.keys.keptLabel(name);
+    const write: Operation = value === undefined ? { type: "delete", key } : { type: "put", key, value };
+    return { compare: guard, success: [write], failure: [] };
+  }
+
   forgetKept(guard: readonly Compare[], name: string): Transaction {
-    return { compare: guard, success: [{ type: "delete", ...this.keys.keptFrames(name) }], failure: [] };
+    const label: Operation = { type: "delete", key: this.keys.keptLabel(name) };
+    return { compare: guard, success: [{ type: "delete", ...this.keys.keptFrames(name) }, label], failure: [] };
+  }
+
+  forgetAllKept(): Transaction {
+    return { compare: [], success: [{ type: "delete", ...this.keys.kept }], failure: [] };
+  }
+
+  /** `pageOf` reads the answer. */
+  readKeptKeys(): Transaction {
+    return { compare: [], success: [{ type: "range", ...this.keys.kept, keysOnly: true }], failure: [] };
+  }
+
+  /** `pageOf` reads the answer. */
+  readKeptLabels(): Transaction {
+    return { compare: [], success: [{ type: "range", ...this.keys.keptLabels }], failure: [] };
   }
 
   /** Reads one frame of a kept backup; `pageOf` reads the answer. */
