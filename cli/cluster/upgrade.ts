@@ -20,7 +20,8 @@ Options:
                       If a migration has stalled, naming the previous version cancels the migration
   --log-format 6      switch the log to the newest format, or say why the leader has not done so by itself. With
                       --accept-loss it keeps no backup for the previous hawser. Without --to the version stays
-  --accept-loss       proceed even if data is lost that the version cannot hold. Run without it first to see which
+  --accept-loss       proceed even if data is lost that the version cannot hold, or the state cannot be kept first.
+                      Run without it first to see which
   --try               a dry run on the leader's copy, which prints the rows that each migration step reads and changes
 ${operatorUsage}
 

@@ -12,6 +12,11 @@ export interface Snapshot extends Position {
   readonly chunks: readonly Uint8Array[];
 }
 
+export interface Backup {
+  readonly frames: readonly Uint8Array[];
+  readonly label: Uint8Array | undefined;
+}
+
 /** What a member keeps over a restart. A real Raft writes this to a disk before it answers. */
 export class RaftStorage {
   term = 0;
@@ -21,10 +26,7 @@ export class RaftStorage {
   /** The entries after the snapshot. */
   entries: RaftEntry[] = [];
   /** The backups that this member has taken as the leader, by their names. They are not replicated. */
-  readonly kept = new Map<
-    string,
-    { readonly frames: readonly Uint8Array[]; readonly label?: Uint8Array | undefined }
-  >();
+  readonly kept: Map<string, Backup> = new Map();
 
   get lastIndex(): number {
     return this.snapshot.index + this.entries.length;

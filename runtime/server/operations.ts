@@ -13,7 +13,7 @@ export interface UpgradeOptions {
   /**
    * Lets the upgrade or rollback proceed although it loses data that the target version cannot hold: values of
    * ignorable fields in a rollback, answers stored with idempotency keys, and rows of a removed table that
-   * `versionChanged` has not carried over.
+   * `versionChanged` has not carried over. It also proceeds if the state from before cannot be kept.
    */
   readonly acceptLoss?: boolean | undefined;
   /**

@@ -6,7 +6,8 @@ import { connect } from "hawser/client";
 import {
   type ConsensusEngine,
   EngineError,
-  type KeptState, type KeptStates,
+  type KeptState,
+  type KeptStates,
   type ServerOptions,
   type ServerReport,
 } from "hawser/server";
@@ -17,9 +18,8 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { LocalCluster } from "../../examples/own-engine/local-cluster.ts";
 import { decodeKeptMessage, encodeKeptMessage } from "../../generated/kept-state/codec.ts";
-import { decodeLogMessage } from "../../generated/log/codec.ts";
+import { decodeLogMessage, encodeLogMessage } from "../../generated/log/codec.ts";
 import { keptFiles } from "../../runtime/engine/kept-files.ts";
-import { Cluster, NAMES, type Name } from "../disk/cluster.ts";
 import { open, type Served, serve } from "../support/admin-stage.ts";
 import { altered } from "../support/altered-engine.ts";
 import { build, clubOf, count, type Own, runner, schemaOf } from "../support/club.ts";
@@ -29,6 +29,7 @@ import { pretendFreeSpace } from "../support/free-space.ts";
 import { operator, operatorToken, order } from "../support/operator-stage.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 import { runHawser } from "../support/run-hawser.ts";
+import { Cluster, NAMES, type Name } from "./cluster.ts";
 
 const [first, second] = [await build(schemaOf(1)), await build(schemaOf(2))];
 const KEPT_MS = 14 * 86_400_000;
@@ -74,10 +75,10 @@ async function failRepeatedly(newEngine: () => ConsensusEngine, options: Partial
   for (let attempt = 0; attempt < 3; attempt++) {
     const engine = newEngine();
     async function propose(payload: Uint8Array) {
-      const { service } = decodeLogMessage(payload).message;
-      if (!service?.some(({ type }) => type === "Version")) return engine.propose(payload);
+      const { message, version } = decodeLogMessage(payload);
+      if (!message.service?.some(({ type }) => type === "Version")) return engine.propose(payload);
       // This entry gives the next attempt another index, and so another name.
-      await engine.propose(new Uint8Array());
+      await engine.propose(encodeLogMessage({ ...message, service: undefined }, version));
       throw new EngineError("ERR_STORE_FAILED", "the change fails");
     }
     const onReport = (report: ServerReport) => void (report.type === "stateKept" && places.push(report.place));
