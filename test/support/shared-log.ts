@@ -1,4 +1,11 @@
-import { type Application, type ConsensusEngine, type Entry, type Leadership, NotLeaderError } from "hawser/server";
+import {
+  type Application,
+  type ConsensusEngine,
+  type Entry,
+  type KeptStates,
+  type Leadership,
+  NotLeaderError,
+} from "hawser/server";
 
 /**
  * Simulates consensus in one process. Members share a log, and one of them leads. An entry is committed as soon as it
@@ -65,6 +72,15 @@ export class SharedLog {
 
 class SharedLogEngine implements ConsensusEngine {
   readonly secret = (): string => this.#log.secret;
+  /** Reads each state to its end and forgets it, because the log itself ends with the process. */
+  readonly keptStates: KeptStates = {
+    async keep(name, frames) {
+      for await (const _ of frames);
+      return name;
+    },
+    list: async () => [],
+    async delete() {},
+  };
   readonly #log: SharedLog;
   readonly #memberId: string;
   #leadership: Leadership = { role: "follower" };

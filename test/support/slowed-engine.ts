@@ -6,6 +6,7 @@ export function slowed(engine: ConsensusEngine, ready: () => Promise<unknown>): 
     get leadership() {
       return engine.leadership;
     },
+    keptStates: engine.keptStates,
     start: (application) => engine.start(application),
     propose: async (payload) => {
       await ready();

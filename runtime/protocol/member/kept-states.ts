@@ -1,6 +1,6 @@
 /** Decides whether a change of version needs a kept state, from which an operator can repair what the change gets wrong. */
 import { migratorOf, type VersionChange } from "../replicated/migrator.ts";
-import { textOfThrown } from "../shared/thrown-text.ts";
+import { messageOf } from "../shared/errors.ts";
 import { EngineError, NotLeaderError } from "./engine-errors.ts";
 import type { MemberContext } from "./member-context.ts";
 import { outcomeOf, type Procedure } from "./procedures.ts";
@@ -52,7 +52,7 @@ function* keep(
   // A refusal would stop a member whose code lacks the version, although the next leader can keep the state.
   if (outcome.error instanceof NotLeaderError || member.isStopping) throw outcome.error;
   member.assertLeader();
-  return textOfThrown(outcome.error);
+  return messageOf(outcome.error);
 }
 
 const NO_PLACE = "the engine has no keptStates, and the server no continuous backup: add one of them";

@@ -264,7 +264,8 @@ export class ReleaseMember {
         const snapshot = this.#snapshot();
         return () => {
           if (this.#world.isDiskFull()) return { error: new Error("the disk is full") };
-          store.kept = snapshot;
+          // The state before a change of version must not pass for the backup before a new format.
+          if (request.change === undefined) store.kept = snapshot;
           return { value: request.name };
         };
       }
