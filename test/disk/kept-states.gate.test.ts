@@ -29,6 +29,7 @@ import { pretendFreeSpace } from "../support/free-space.ts";
 import { operator, operatorToken, order } from "../support/operator-stage.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 import { runHawser } from "../support/run-hawser.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
 import { Cluster, NAMES, type Name } from "./cluster.ts";
 
 const [first, second] = [await build(schemaOf(1)), await build(schemaOf(2))];
@@ -136,6 +137,39 @@ describe.each(["memory", "disk"] as const)("with the state in %s", (stateStorage
     const flags = stateStorage === "disk" ? ["--on-disk"] : [];
     expect(await restore(place, "--data", at("back"), ...flags)).toMatchObject({ code: 0 });
     expect(await mailsOf(await startIn(at("back")))).toEqual(["ann@example"]);
+  });
+
+  test("the previous release of a short-form service opens it, after a conversion and a migration", async () => {
+    const fields = "id: id, euros: int, phone: string";
+    const project = await Project.released(
+      `service: shop\ntables: { items: { fields: { ${fields} } } }\ncommands: { Add: {} }\n`,
+    );
+    const item = { id: 1, euros: 5, phone: "555" };
+    const commands = { Add: (_: unknown, { tables }: Untyped) => void tables.items.put(item) };
+    const [directory, former] = [newDirectory(), await project.build()];
+    const { server } = await startIn(directory, { stateMachine: former.service({ commands }) });
+    const client = await former.connect(server.address);
+    await client.add();
+    await client.$close();
+    await server.stop();
+
+    const changed = "id: id, cents: { type: int, from: euros, via: toCents }, phone: string";
+    await project.edit(fields, changed).release();
+    await project.edit("commands:", "migrations: { tidy: items }\ncommands:").release();
+    const conversions = { toCents: { up: (euros: number) => euros * 100, down: (cents: number) => cents / 100 } };
+    const migrations = { tidy: (row: object) => ({ ...row, phone: "" }) };
+    const stateMachine = (await project.build()).service({ commands, conversions, migrations });
+    const place = keptBy(await startIn(directory, { stateMachine }))[0]?.place ?? "";
+    const { stdout, printed } = await runHawser(["rows", place, "items"]);
+    expect(JSON.parse(stdout), printed).toEqual(item);
+
+    const { at, restore } = operator();
+    for (const flags of stateStorage === "disk" ? [[], ["--on-disk"]] : [[]]) {
+      const back = at(`back${flags}`);
+      expect(await restore(place, "--data", back, ...flags)).toMatchObject({ code: 0 });
+      const { server } = await startIn(back, { stateMachine: former.service({ commands }) });
+      expect([server.status().version, ...(server.inspect()?.rows("items") ?? [])]).toEqual([1, item]);
+    }
   });
 
   test("each upgrade and rollback has its own, also between the same versions and after a restart", async () => {
