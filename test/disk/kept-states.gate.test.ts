@@ -177,10 +177,10 @@ describe.each(["memory", "disk"] as const)("with the state in %s", (stateStorage
     let served = await startIn(directory, { stateMachine: secondCode(1) });
     await served.server.upgrade();
     await add(served, 2, "bob@example");
-    await served.server.upgrade({ version: 1 });
+    await served.server.upgrade({ version: 1, acceptLoss: true });
     await add(served, 3, "cat@example");
     await served.server.upgrade();
-    await served.server.upgrade({ version: 1 });
+    await served.server.upgrade({ version: 1, acceptLoss: true });
     await served.server.stop();
     served = await startIn(directory, { stateMachine: secondCode(2) });
     expect(keptBy(served).map(({ toVersion }) => toVersion)).toEqual([2, 1, 2, 1, 2]);
