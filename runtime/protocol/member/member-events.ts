@@ -41,6 +41,8 @@ export interface MemberOptions extends MemberState {
     readonly invites?: boolean;
     readonly expectsPauses?: boolean;
     readonly keepsStates?: boolean;
+    /** Whether a change of version would otherwise destroy the only lasting copy of the state. */
+    readonly needsKeptStates?: boolean;
     /** Whether the store was a copy when this member opened it. */
     readonly wasCopy?: () => boolean;
   };
@@ -248,7 +250,7 @@ export type MemberRequest =
   /** Pass the state, as it is now, to the caller of `backup`. */
   | { readonly type: "copyState"; readonly copyId: number }
   /** Let the engine keep a backup of the state as it is now. The result says where it is. */
-  | { readonly type: "keepState"; readonly name: string }
+  | { readonly type: "keepState"; readonly name: string; readonly change?: KeptChange }
   | { readonly type: "postNote"; readonly note: Uint8Array }
   | { readonly type: "readNotes" }
   | { readonly type: "quarantine"; readonly index: number }
@@ -262,6 +264,14 @@ export type MemberRequest =
   /** Advance the build until it is over, while other events go on. The core does any rest at once. */
   | { readonly type: "build"; readonly build: VersionBuild }
   | { readonly type: "remainingProblems"; readonly version: number };
+
+/** The change of version before which a state is kept. */
+export interface KeptChange {
+  readonly from: number;
+  readonly to: number;
+  /** No entry after this one has changed the version. */
+  readonly unchangedSince: number;
+}
 
 /** The results of the requests that have one. */
 export interface Results {
