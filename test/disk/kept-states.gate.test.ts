@@ -20,6 +20,7 @@ import { LocalCluster } from "../../examples/own-engine/local-cluster.ts";
 import { decodeKeptMessage, encodeKeptMessage } from "../../generated/kept-state/codec.ts";
 import { decodeLogMessage, encodeLogMessage } from "../../generated/log/codec.ts";
 import { keptFiles } from "../../runtime/engine/kept-files.ts";
+import { deferred } from "../../runtime/shell/deferred.ts";
 import { open, type Served, serve } from "../support/admin-stage.ts";
 import { altered } from "../support/altered-engine.ts";
 import { build, clubOf, count, type Own, runner, schemaOf } from "../support/club.ts";
@@ -281,6 +282,37 @@ test("a state on disk shares its files, becomes a backup file, and shows its dam
   expect(await mailsIn(at("file"))).toEqual(["ann@example"]);
   rmSync(join(place, files[0] ?? ""));
   expect(await restore(place, "--check")).toEqual({ code: 1, printed: expect.stringMatching(/\.sst is missing$/) });
+});
+
+test("commands go on while the state is kept for an upgrade that only adds", async () => {
+  const project = await Project.released(
+    "service: shop\ntables: { items: { fields: { id: id } } }\ncommands: { Add: {} }\n",
+  );
+  const commands = { Add: (_: unknown, { id, tables }: Untyped) => void tables.items.put({ id }) };
+  const [directory, former] = [newDirectory(), await project.build()];
+  const old = await start(lmdbEngine({ directory }), { stateMachine: former.service({ commands }) });
+  const before = await former.connect(old.server.address);
+  await before.add();
+  await before.$close();
+  await old.server.stop();
+
+  await project.edit("id: id }", 'id: id, note: "string?" }').release();
+  const [engine, begun, mayEnd] = [lmdbEngine({ directory }), deferred(), deferred()];
+  const files = engine.keptStates as KeptStates;
+  const keep: KeptStates["keep"] = async (...all) => {
+    begun.resolve();
+    await mayEnd.promise;
+    return files.keep(...all);
+  };
+  const stateMachine = (await project.build()).service({ commands }, { upgrade: "manual" });
+  const served = await start(altered(engine, { keptStates: { ...files, keep } }), { stateMachine });
+  const upgrade = served.server.upgrade();
+  await begun.promise;
+  const client = await former.connect(served.server.address);
+  await client.add();
+  await client.$close();
+  mayEnd.resolve();
+  expect([(await upgrade).version, keptBy(served).length]).toEqual([2, 1]);
 });
 
 describe("a custom state machine", () => {

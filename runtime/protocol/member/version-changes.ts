@@ -235,16 +235,25 @@ export class VersionChanges {
     const from = this.#member.replicated.service.version;
     // Commands go on meanwhile.
     if (this.#migratorFor(change.to)) yield* this.#member.ask({ type: "completeIndexes", from, to: change.to });
+    // An upgrade that runs none of the user's code changes no value, so its kept state may lack the last commands.
+    const runsCode = this.#migrator?.runsCode(from, change.to) ?? "versionChanged" in this.#member.options.stateMachine;
+    const isKept = record !== undefined && change.to > from && !runsCode;
+    if (isKept) yield* keepStateBefore(this.#parts, change);
     const forgetCollections = heap?.budget.markCollections();
     try {
-      return yield* this.#parts.commits.alone(this.#buildAndPropose(change, record));
+      return yield* this.#parts.commits.alone(this.#buildAndPropose(change, record, isKept ? from : undefined));
     } finally {
       heap?.changed();
       forgetCollections?.();
     }
   }
 
-  *#buildAndPropose(change: VersionChange, record: VersionRecord | undefined): Procedure<Upgraded> {
+  /** `keptVersion`: the version whose state is kept already. */
+  *#buildAndPropose(
+    change: VersionChange,
+    record: VersionRecord | undefined,
+    keptVersion: number | undefined,
+  ): Procedure<Upgraded> {
     const { member, commits } = this.#parts;
     const { replicated, engine } = member.options;
     const { to } = change;
@@ -255,8 +264,9 @@ export class VersionChanges {
       );
     if (record !== undefined) this.#completion = undefined;
     const migrator = this.#migratorFor(to);
+    const needsKeeping = record !== undefined && replicated.service.version !== keptVersion;
     if (migrator === undefined) {
-      if (record !== undefined) yield* keepStateBefore(this.#parts, change);
+      if (needsKeeping) yield* keepStateBefore(this.#parts, change);
       return { index: record === undefined ? replicated.appliedIndex : yield* commits.commit(record), version: to };
     }
     const announces = engine.expectsPauses === true && engine.hasNotes === true;
@@ -269,7 +279,7 @@ export class VersionChanges {
       const { steps } = built.build;
       const outcome = { version: to, ...(steps.length > 0 && { steps }) };
       if (record === undefined) return { index: replicated.appliedIndex, ...outcome };
-      yield* keepStateBefore(this.#parts, change);
+      if (needsKeeping) yield* keepStateBefore(this.#parts, change);
       if (!built.build.isCurrent) built = yield* this.#build(change);
       const isBuilt = hasBuilds(replicated.service.format) && change.mode === undefined;
       if (!isBuilt) built.build.discard();
