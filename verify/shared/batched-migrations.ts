@@ -11,7 +11,6 @@ export function withBatchedMigrations<Machine extends StateMachine>(machine: Mac
   const { follow, needsBuild, build } = Object.getPrototypeOf(migrator) as Migrator;
   const modeOf = system.modeOf.bind(system);
   let log: LogState;
-  migrator.rolls = () => true;
   migrator.follow = (given) => {
     log = given;
     follow.call(migrator, given);
@@ -30,6 +29,12 @@ export function withBatchedMigrations<Machine extends StateMachine>(machine: Mac
   };
   // The record of the log takes this mode too.
   system.modeOf = (to) => modeOf(to) ?? (needsBuild.call(migrator, log.version, to) ? ("Ordered" as never) : undefined);
+  return servingOlder(machine);
+}
+
+/** Lets a server serve the versions before its migrations, as 0.5.0 did. A test can then begin the upgrade itself. */
+export function servingOlder<Machine extends StateMachine>(machine: Machine): Machine {
+  (migratorOf(machine) as Migrator).rolls = () => true;
   return machine;
 }
 

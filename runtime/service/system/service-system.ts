@@ -37,7 +37,9 @@ export class ServiceSystem implements SystemPort {
         .tables.problems.get(REWRITE_TIMER)
         ?.text.replace(/^Error: /, "") ?? "a batch has failed";
     const { undoesTo } = this.#rules().migrations;
-    const undo = undoesTo === undefined ? ". It cannot be cancelled" : ". --roll-back cancels it";
+    // A rollback goes back one release, whereas a deploy can have skipped some.
+    const canCancel = undoesTo === this.#calls().code.version - 1;
+    const undo = canCancel ? ". --roll-back cancels it" : ". It cannot be cancelled";
     return `${text}. The migration is tried again after pauses, and hawser rows can repair a row meanwhile${undo}`;
   }
 

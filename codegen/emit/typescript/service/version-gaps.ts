@@ -66,7 +66,9 @@ export class VersionGaps {
   ofDefinition(side: Side): Readonly<Record<string, ByMessage<readonly Gap[]>>> {
     const families = this.#isShortForm ? ["command", "workResult", "row"] : ["command"];
     if (this.#changes.length > 0 || this.#removed.length > 0) families.push("query");
-    return byFamily(families, (family) => this.of(family, side));
+    // A stored answer from before such a change lacks a value that later callers need.
+    const answers = this.#byMessage("result", (type) => this.#changesIn([type]).map(({ since }): Gap => [1, since]));
+    return byFamily([...families, "result"], (family) => (family === "result" ? answers : this.of(family, side)));
   }
 
   /** A call is answered in the version that it was lowered to, so its answers count too. */
