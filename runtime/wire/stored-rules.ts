@@ -1,6 +1,6 @@
 /**
  * The rules by which codecs read and replay what 0.5.0 has stored. Its maps inherited from `Object.prototype`, the last entry
- * of a repeated key won, and its encoders ignored `olderAs` and `maxSize`.
+ * of a repeated key won, and its encoders ignored `olderAs`, `maxSize` and the unknown properties of rows and jobs.
  */
 
 type Rules = "strict" | "repeatedKeys" | "former";

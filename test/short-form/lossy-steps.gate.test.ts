@@ -48,7 +48,7 @@ test("the dry run refuses a step that would lose a value, and no other", async (
   const nested = (row: Untyped) => ({ ...row, places: [{ city: "Oslo", zpi: "1" }] });
   await expect(upgrade(nested)).rejects.toThrow("returns zpi, which a record in a row of members lacks");
   const putting = ({ id, name }: Untyped, { tables }: Untyped) => void tables.cards.put({ id, lable: name });
-  await expect(upgrade(putting)).rejects.toThrow("puts lable, which a row of cards lacks");
+  await expect(upgrade(putting)).rejects.toThrow("RowOfCards.row.lable is not a field");
   const idle = "returns nothing for a row whose name would be deleted";
   await expect(upgrade(() => {})).rejects.toThrow(idle);
   await expect(upgrade((row: Untyped) => (row.id === 2 ? row : undefined))).rejects.toThrow(idle);
@@ -56,7 +56,7 @@ test("the dry run refuses a step that would lose a value, and no other", async (
   const spreading = (row: Untyped) => (row.name ? { ...row, first: row.name, unused: undefined } : undefined);
   expect((await upgrade(spreading)).members.get(1).first).toBe("Ann");
   const copying = (row: Untyped, { tables }: Untyped) => {
-    tables.cards.put({ ...row, label: row.name });
+    tables.cards.put({ id: row.id, label: row.name });
     return row;
   };
   expect((await upgrade(copying)).cards.get(1).label).toBe("Ann");
@@ -65,7 +65,8 @@ test("the dry run refuses a step that would lose a value, and no other", async (
     jobs.add({ type: "Split", id: row.id, text: row.name ?? "" });
     return row;
   });
-  expect((await upgrade(misspelt, { acceptLoss: true })).members.get(1).first).toBeUndefined();
+  await expect(upgrade(misspelt, { acceptLoss: true })).rejects.toThrow("RowOfMembers.row.firstname is not a field");
+  expect((await upgrade(() => {}, { acceptLoss: true })).members.get(1).first).toBeUndefined();
 });
 
 test("a step confirms each row that loses a value, whatever else it writes", async () => {
@@ -98,7 +99,7 @@ test("a step cannot lose its own change", async () => {
   const patch = ({ id, name }: Untyped, { tables }: Untyped) => tables.members.patch(id, { first: name });
   const both = (row: Untyped, context: Untyped) => patch(row, context) && assigning(row);
   await expect(upgrade(both)).rejects.toThrow("changes its argument and returns nothing");
-  const copied = (row: Untyped, { tables }: Untyped) => tables.cards.put(row) ?? assigning(row);
+  const copied = (row: Untyped, { tables }: Untyped) => tables.cards.put({ id: row.id }) ?? assigning(row);
   const late = (row: Untyped, { tables }: Untyped) => tables.members.put(row) ?? assigning(row);
   for (const step of [copied, late]) await expect(upgrade(step)).rejects.toThrow("changes its argument");
   for (const changes of [{ first: "Ann" }, { name: null }, { places: [{ city: "Bergen" }] }]) {

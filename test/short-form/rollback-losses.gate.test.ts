@@ -110,11 +110,11 @@ test("a row of a new table cannot bring more into an old table than fits", async
   const byHandler = (more: object) =>
     rollBack({ accounts: [{ id: 5, ...ann, ...more }] }, { change, back: { down() {} } }, { versionChanged });
   for (const run of [byDown, byHandler]) {
-    await expect(run({ phone: "555" })).rejects.toThrow("whose phone would be lost");
+    await expect(run({ phone: "555" })).rejects.toThrow("RowOfUsers.row.phone is not a field");
     await expect(run({ home: { street: "a", zip: "123" } })).rejects.toThrow("whose home.zip would be lost");
     expect(await run({})).toEqual([ann]);
   }
-  await expect(byDown({}, mover(same))).rejects.toThrow("whose id would be lost: leave out the fields that may go");
+  await expect(byDown({}, mover(same))).rejects.toThrow("RowOfUsers.row.id is not a field");
 });
 
 test("an upgrade cannot shorten a fallback while the row waits for its step, and neither can an import", async () => {
@@ -243,7 +243,7 @@ test("the dry run of a rollback does not call a handler in changed that the migr
   expect(await run(ann, { name: 5 })).toEqual([ann]);
 });
 
-test("a row that stays in its table can also be put into a narrower one", async () => {
+test("a row that stays in its table can also be copied into a narrower one, without its other fields", async () => {
   const schema = "tables:\n  people: { fields: { id: id, name: string } }\n  users: { fields: { id: id } }";
   const edits = [
     "name: string",
@@ -252,6 +252,9 @@ test("a row that stays in its table can also be put into a narrower one", async 
     "migrations: { change: people }\ncommands:",
   ];
   const rollBack = await releasesOf(schema, edits);
-  const down = (row: object, { tables }: Untyped) => void tables.users.put(row);
-  expect(await rollBack({ people: [{ id: 1, name: "Ann" }] }, changing(down))).toEqual([{ id: 1 }]);
+  const rows = { people: [{ id: 1, name: "Ann" }] };
+  const whole = (row: object, { tables }: Untyped) => void tables.users.put(row);
+  await expect(rollBack(rows, changing(whole))).rejects.toThrow("RowOfUsers.row.name is not a field");
+  const down = ({ id }: Untyped, { tables }: Untyped) => void tables.users.put({ id });
+  expect(await rollBack(rows, changing(down))).toEqual([{ id: 1 }]);
 });

@@ -124,7 +124,7 @@ queries: { List: { returns: { days: list<Day>, sum: int } } }`,
     ...["fields: { id: id }", "fields: { id: id, week: { type: int, fallback: 0 } }", ...declared("days")],
   );
   const own = {
-    commands: { Add: ({ id }: Untyped, { tables }: Untyped) => void tables.days.put({ id, week: 0 }) },
+    commands: { Add: ({ id }: Untyped, { tables }: Untyped) => void tables.days.put({ id }) },
     queries: {
       List: (_: Untyped, { tables }: Untyped) => ({
         days: tables.days.range().map((day: object) => ({ ...day })),
@@ -157,8 +157,7 @@ queries: { All: { returns: { members: list<Member>, fees: list<Fee> } } }
   const deployment = new Deployment();
   const handlers = {
     commands: {
-      Add: (_: Untyped, { tables }: Untyped) =>
-        tables.members.put({ id: 1, visits: 0 }) ?? tables.fees.put({ id: 1, cents: 500 }),
+      Add: (_: Untyped, { tables }: Untyped) => tables.members.put({ id: 1 }) ?? tables.fees.put({ id: 1, cents: 500 }),
     },
     queries: {
       All: (_: Untyped, { tables }: Untyped) => ({ members: tables.members.range(), fees: tables.fees.range() }),

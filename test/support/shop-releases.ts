@@ -35,7 +35,7 @@ function programOf(release: number, options: string): string {
   return `import { run, service } from "./generated-${release}/server.ts";
 const release = ${release};
 const price = (item) => (release === 1 ? item.euros * 100 : item.cents);
-const note = ({ tables, id }, text, tag) => tables.notes.put({ id, text: String(text), tag });
+const note = ({ tables, id }, text, tag) => tables.notes.put({ id, text: String(text), ...(release > 1 && { tag }) });
 let firstIndex;
 const toCents = {
   up: ({ id, euros }) => ({ id, cents: euros * 100 }),
@@ -48,7 +48,7 @@ const toCents = {
 };
 const handlers = {
   commands: {
-    Add: ({ id, cents }, { tables }) => tables.items.put({ id, cents, euros: cents / 100 }),
+    Add: ({ id, cents }, { tables }) => tables.items.put(release === 1 ? { id, euros: cents / 100 } : { id, cents, euros: cents / 100 }),
     Order: (_, { tables, id }) => tables.orders.put({ id }),
     Peek(_, context) {
       try {

@@ -125,7 +125,7 @@ export function release(
     attemptsMax: 1,
     done({ n }, _, { tables, work }) {
       if ((n as number) > 1_000) work.add({ type: "Charge", n: (n as number) - 1_000 });
-      else tables.invoices.put({ id: n, state: "Open", days: 5 });
+      else tables.invoices.put({ id: n, state: "Open", ...(built.definition.versions.includes(2) && { days: 5 }) });
     },
     failed() {},
   };

@@ -35,9 +35,8 @@ export function payloadCodecs(
   const gaps = serviceOf(model) && new VersionGaps(model, document);
   // In the long form the author has chosen the default of a removed field, and released workers answer with it.
   const shortFormGaps = document?.shortForm && gaps;
-  // HTTP refuses an unknown property of a call too.
-  const checked =
-    gaps === undefined ? [] : model.all.families.filter(({ name }) => name === "command" || name === "query");
+  // HTTP refuses an unknown property of a call or a result too.
+  const checked = gaps === undefined ? [] : model.all.families.filter(({ name }) => SENT_FAMILIES.includes(name));
   const tables = checked.map(
     (family) => `\nconst ${family.name}Fields: wire.KnownFields = ${jsonLines(knownFields(model, family), 120)};`,
   );
@@ -65,6 +64,8 @@ export function payloadCodecs(
   });
   return [...families, ...tables, ...sessions];
 }
+
+const SENT_FAMILIES = ["command", "query", "workResult"];
 
 /** Suffix of the names of family codecs. */
 export const familyCodecSuffix = "MessageCodec";

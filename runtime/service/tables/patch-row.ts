@@ -1,3 +1,4 @@
+import { hasFormerRules } from "../../wire/stored-rules.ts";
 import type { ServiceDefinition, TableDefinition } from "../definition.ts";
 import { structFields } from "../messages/struct-fields.ts";
 import type { Row } from "./stored-table.ts";
@@ -8,8 +9,11 @@ import type { Row } from "./stored-table.ts";
  */
 export function patched(row: Row, changes: Row, hasNull: (field: string) => boolean): Row {
   const changed: Record<string, unknown> = { ...row };
-  for (const [field, value] of Object.entries(changes))
-    if (value !== undefined) changed[field] = value === null && !hasNull(field) ? undefined : value;
+  for (const [field, value] of Object.entries(changes)) {
+    // A decoded row has a property for each field. A misspelt one keeps its `null`, so that the encoder refuses it.
+    const isCleared = value === null && !hasNull(field) && (Object.hasOwn(row, field) || hasFormerRules());
+    if (value !== undefined) changed[field] = isCleared ? undefined : value;
+  }
   return changed;
 }
 
