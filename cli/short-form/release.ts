@@ -1,10 +1,11 @@
 import { createInterface } from "node:readline/promises";
+import type { Lock } from "../../codegen/evolution/lock.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import type { Question } from "../../codegen/schema/short/next-release.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, onlySchema, parseOptions } from "../command.ts";
 import { checkLoaded } from "../schema/check.ts";
 import { readTextFile } from "../schema/schema-file.ts";
-import { type LoadedSchema, loadSchemaText, writeTextFile } from "../schema/schema-state.ts";
+import { type LoadedSchema, type LockState, loadSchemaText, writeTextFile } from "../schema/schema-state.ts";
 
 export const releaseCommand: Command = {
   name: "release",
@@ -13,14 +14,16 @@ export const releaseCommand: Command = {
 
 It says what changes for stored rows and for old clients. Where a change is ambiguous it asks, and writes the answer
 into the schema. Without a terminal it prints the questions, with the words to write. It then writes the history and the
-lock beside the schema (schema.history.yaml and schema.lock.json). Commit all three files.
+lock beside the schema (schema.history.yaml and schema.lock.json). From release 2 on it keeps the former history
+in schema.previous.yaml, for --amend. Commit all these files.
 
 Usage:
-  hawser release SCHEMA [--yes] [--bump]
+  hawser release SCHEMA [--yes] [--bump] [--amend]
 
 Options:
   --yes     accept the effects that are in capitals, such as deleted values
   --bump    make a release although the schema is the same, because a handler now gives other outcomes
+  --amend   replace the last release, if it is not deployed. A server refuses a store that has run the replaced one
 
 Exit codes: 0 released, or nothing has changed; 1 the schema has errors or open questions, or you have not accepted an
 effect; 2 it could not run.
@@ -32,8 +35,10 @@ Example:
     const { values, positionals } = parseOptions("release", args, {
       yes: { type: "boolean" },
       bump: { type: "boolean" },
+      amend: { type: "boolean" },
     });
-    const task = { schema: onlySchema("release", positionals), isAccepted: values.yes, needsVersion: values.bump };
+    const { yes: isAccepted, bump: needsVersion, amend: amends } = values;
+    const task = { schema: onlySchema("release", positionals), isAccepted, needsVersion, amends };
     if (!process.stdin.isTTY || !process.stdout.isTTY) return release(task, output);
     const terminal = createInterface(process.stdin, process.stdout);
     const closed = new Promise<undefined>((resolve) => terminal.once("close", () => resolve(undefined)));
@@ -51,16 +56,18 @@ interface ReleaseTask {
   readonly schema: string;
   readonly isAccepted?: boolean | undefined;
   readonly needsVersion?: boolean | undefined;
+  readonly amends?: boolean | undefined;
 }
 
 /** Resolves with `undefined` when the input has ended. */
 type Ask = (prompt: string) => Promise<string | undefined>;
 
 export async function release(task: ReleaseTask, output: CommandOutput, ask?: Ask): Promise<ExitCode> {
-  const { schema, needsVersion = false } = task;
-  if (ask !== undefined) await answerQuestions(schema, ask, output);
+  const { schema, needsVersion = false, amends = false } = task;
+  if (ask !== undefined) await answerQuestions(task, ask, output);
   const loaded = await loadSchemaText(await readTextFile(schema), schema, output, undefined, {
     needsVersion,
+    amends,
     release: task.isAccepted ? "accepting" : "asking",
   });
   if (loaded === undefined) return 1;
@@ -71,11 +78,16 @@ export async function release(task: ReleaseTask, output: CommandOutput, ask?: As
     );
   if (document.protocol === "")
     throw new CommandError(`${schema} has only types; release the services that import them`);
-  const permissions = { rules: [], source: false, because: undefined };
-  if ((await checkLoaded(loaded, { older: [], permissions, isBrief: true }, output)) !== 0) return 1;
-  const { asReleased, historyText } = await import("../../codegen/schema/short/history.ts");
-  const released = asReleased(document);
   const number = Object.keys(document.versions).length;
+  if (amends && document.shortForm?.records?.[number]?.amendments === undefined)
+    throw new CommandError(`${schema} has no release to amend: leave out --amend`);
+  const lockState = amends ? await lockBefore(schema, short.history) : undefined;
+  const permissions = { rules: [], source: false, because: undefined };
+  if ((await checkLoaded(loaded, { older: [], permissions, isBrief: true, lockState }, output)) !== 0) return 1;
+  const { asReleased, historyPathOf, historyText, previousPathOf } = await import(
+    "../../codegen/schema/short/history.ts"
+  );
+  const released = asReleased(document);
   if (short.history !== undefined && historyText(short.history) === historyText(released)) {
     output.print(`${schema} is unchanged since release ${number}. If a handler gives other outcomes now, use --bump.`);
     return 0;
@@ -85,7 +97,7 @@ export async function release(task: ReleaseTask, output: CommandOutput, ask?: As
   const isNew = document.versions[number]?.status === "draft";
   output.print(
     isNew
-      ? `Release ${number} of ${document.protocol}`
+      ? `Release ${number} of ${document.protocol}${amends ? ", amended. A store that has run the replaced one is refused" : ""}`
       : `Release ${number} of ${document.protocol} keeps its number, because no byte changes`,
   );
   if (notes.length > 0) output.print(notesText(notes));
@@ -95,18 +107,27 @@ export async function release(task: ReleaseTask, output: CommandOutput, ask?: As
     );
     return 1;
   }
-  output.print(`Commit ${await writeRelease(loaded, released)}.`);
-  if (isNew && number > 1) output.print("To try it on real data, start your server with --try-upgrade BACKUP.");
+  const keepsPrevious = isNew && number > 1 && !amends;
+  if (keepsPrevious) await writeTextFile(previousPathOf(schema), await readTextFile(historyPathOf(schema)));
+  output.print(`Commit ${keepsPrevious ? `${previousPathOf(schema)}, ` : ""}${await writeRelease(loaded, released)}.`);
+  if (isNew && number > 1)
+    output.print(
+      "To try it on real data, start your server with --try-upgrade BACKUP. Until you deploy, --amend replaces it.",
+    );
   return 0;
 }
 
 /** Each answer is written at once, because it can settle other questions too. */
-async function answerQuestions(schema: string, ask: Ask, output: CommandOutput): Promise<void> {
+async function answerQuestions(
+  { schema, amends = false }: ReleaseTask,
+  ask: Ask,
+  output: CommandOutput,
+): Promise<void> {
   const { loadSchema } = await import("../../codegen/schema/load.ts");
   const { withAnswer } = await import("../../codegen/schema/short/write-answer.ts");
   for (;;) {
     const text = await readTextFile(schema);
-    const loaded = loadSchema(text, schema, undefined, { release: "asking" });
+    const loaded = loadSchema(text, schema, undefined, { release: "asking", amends });
     const [question] = (!loaded.ok && loaded.questions) || [];
     const answer = question && (await answerTo(question, ask, output));
     const answered = answer && withAnswer(text, ...answer);
@@ -133,23 +154,36 @@ export async function writeRelease(
   released: SchemaDocument,
   { keepsLock = false }: { readonly keepsLock?: boolean } = {},
 ): Promise<string> {
-  const { lockPathOf, lockText, withVersion } = await import("../../codegen/evolution/lock.ts");
+  const { lockPathOf, lockText } = await import("../../codegen/evolution/lock.ts");
+  const { historyPathOf, historyText } = await import("../../codegen/schema/short/history.ts");
+  const [historyPath, lockPath, lock] = [historyPathOf(file), lockPathOf(file), await lockOf(file, released)];
+  // A kill between these writes leaves files that do not fit together. `check` then says how to continue.
+  await writeTextFile(historyPath, historyText(released));
+  if (lock !== undefined && !keepsLock) await writeTextFile(lockPath, lockText(lock));
+  await writeTextFile(file, withReleaseLine(text, Object.keys(released.versions).length));
+  return `${file}, ${historyPath} and ${lockPath}`;
+}
+
+/** The lock as it was before the release that an amendment replaces. */
+async function lockBefore(file: string, history: SchemaDocument | undefined): Promise<LockState> {
+  const { lockPathOf } = await import("../../codegen/evolution/lock.ts");
+  const [path, lock] = [lockPathOf(file), history && (await lockOf(file, history))];
+  return lock === undefined ? { kind: "absent", path, lock } : { kind: "present", path, lock };
+}
+
+async function lockOf(file: string, released: SchemaDocument): Promise<Lock | undefined> {
+  const { withVersion } = await import("../../codegen/evolution/lock.ts");
   const { historyPathOf, historyText } = await import("../../codegen/schema/short/history.ts");
   const { loadSchema } = await import("../../codegen/schema/load.ts");
-  const [history, historyPath, lockPath] = [historyText(released), historyPathOf(file), lockPathOf(file)];
-  const loaded = loadSchema(history, historyPath);
+  const loaded = loadSchema(historyText(released), historyPathOf(file));
   if (!loaded.ok) throw new CommandError(`the history would be invalid: ${loaded.diagnostics[0]?.message}`);
   const frozen = Object.entries(released.versions).filter(([, { status }]) => status === "frozen");
-  const lock = frozen.reduce<ReturnType<typeof withVersion> | undefined>(
+  const lock = frozen.reduce<Lock | undefined>(
     (all, [number]) => withVersion(all, loaded.document, Number(number), []),
     undefined,
   );
   const { withRecords } = await import("../../codegen/evolution/locked-records.ts");
-  // A kill between these writes leaves files that do not fit together. `check` then says how to continue.
-  await writeTextFile(historyPath, history);
-  if (lock !== undefined && !keepsLock) await writeTextFile(lockPath, lockText(withRecords(lock, released)));
-  await writeTextFile(file, withReleaseLine(text, Object.keys(released.versions).length));
-  return `${file}, ${historyPath} and ${lockPath}`;
+  return lock && withRecords(lock, released);
 }
 
 function withReleaseLine(text: string, release: number): string {

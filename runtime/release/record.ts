@@ -10,6 +10,8 @@ export interface ReleaseRecord {
   readonly changes: readonly Change[];
   /** The values of each enum in the claims, from the one that wins if a token lists several. */
   readonly priorities?: ByName<readonly string[]> | undefined;
+  /** How often the release was replaced by another with its number. The two may differ only in their handlers. */
+  readonly amendments?: number | undefined;
 }
 
 /** `Layout` in hawser/service explains the ids and the paths. */
@@ -58,13 +60,13 @@ export type ByName<Value> = Readonly<Record<string, Value>>;
 export function readRecords(stored: StoredRecords = {}): Map<number, ReleaseRecord> {
   const records = new Map<number, ReleaseRecord>();
   const current = new Map<string, RecordedLayout>();
-  for (const [release, { layouts = {}, changes = [], priorities }] of Object.entries(stored)) {
+  for (const [release, { layouts = {}, changes = [], priorities, amendments }] of Object.entries(stored)) {
     for (const [key, values] of Object.entries(layouts)) {
       const [kind = "", id = "", name = ""] = key.split(" ");
       if (values === null) current.delete(key);
       else current.set(key, { kind, id, name, values });
     }
-    records.set(Number(release), { layouts: [...current.values()], changes, priorities });
+    records.set(Number(release), { layouts: [...current.values()], changes, priorities, amendments });
   }
   return records;
 }
@@ -72,13 +74,14 @@ export function readRecords(stored: StoredRecords = {}): Map<number, ReleaseReco
 export function storedRecords(records: ReadonlyMap<number, ReleaseRecord>): StoredRecords {
   const stored: Record<string, StoredRecords[string]> = {};
   let previous = new Map<string, readonly RecordedValue[]>();
-  for (const [release, { layouts, changes, priorities }] of [...records].toSorted(([a], [b]) => a - b)) {
+  for (const [release, { layouts, changes, priorities, amendments }] of [...records].toSorted(([a], [b]) => a - b)) {
     const current = new Map(layouts.map(({ kind, id, name, values }) => [`${kind} ${id} ${name}`, values]));
     const changed = [...new Set([...previous.keys(), ...current.keys()])]
       .filter((key) => JSON.stringify(previous.get(key)) !== JSON.stringify(current.get(key)))
       .toSorted()
       .map((key) => [key, current.get(key) ?? null]);
     stored[release] = {
+      ...(amendments && { amendments }),
       ...(changes.length > 0 && { changes }),
       ...(priorities && { priorities }),
       ...(changed.length > 0 && { layouts: Object.fromEntries(changed) }),

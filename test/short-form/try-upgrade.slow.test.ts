@@ -124,7 +124,7 @@ test("a bad split shows among many good rows, and nothing but the copy is touche
 }, async () => {
   const backup = { BACKUP_TO: "archive", HAWSER_BACKUP_KEY: KEY };
   const project = await served(backup);
-  expect(await releaseSplit(project)).toMatch(/--try-upgrade BACKUP\.\s*$/);
+  expect(await releaseSplit(project)).toMatch(/--try-upgrade BACKUP\. Until you deploy, --amend replaces it\.\s*$/);
   // A listener would fail at this port, and a client of etcd would show.
   const port = await freePort();
   let connectionCount = 0;

@@ -11,6 +11,14 @@ export function historyPathOf(schema: string): string {
   return `${schema.replace(/\.ya?ml$/, "")}.history.yaml`;
 }
 
+/**
+ * The file with the history as it was before the last release, from which an amendment starts again. The history itself cannot
+ * be taken back, because it has lost the former names of tables and types, and whatever `oldest` has retired.
+ */
+export function previousPathOf(schema: string): string {
+  return historyPathOf(schema).replace(/history\.yaml$/, "previous.yaml");
+}
+
 /** A loaded schema without what the loader has added, so that it can be written to a file. */
 export function asWritten({ imports: _, ...document }: SchemaDocument): SchemaDocument {
   const families = Object.entries(document.messages)

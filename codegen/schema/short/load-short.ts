@@ -11,7 +11,7 @@ import type { ImportSource } from "../imports/import-source.ts";
 import { child, readSchemaSource, type SchemaSource } from "../schema-source.ts";
 import { hasShortShape } from "../shape.ts";
 import type { ShortFile } from "./declarations.ts";
-import { asWritten, historyPathOf } from "./history.ts";
+import { asWritten, historyPathOf, previousPathOf } from "./history.ts";
 import { type Lowered, lowerShort, type ShortOptions } from "./lower-short.ts";
 import { isShortText, own, type ShortDocument } from "./short-document.ts";
 
@@ -40,10 +40,13 @@ export function loadShort(
 ): ShortResult {
   const failed = { source: undefined, history: undefined };
   const file = withImports(text, source, sink, loading);
-  const history = file && readHistory(file, loading);
+  const last = file && readHistory(file, loading);
+  const replaced = loading.options.amends ? last : undefined;
+  const history = file && replaced ? readPrevious(file, loading) : last;
   if (file === undefined || sink.diagnostics.length > 0) return failed;
-  const lowered = lowerShort(file, history, loading.options);
+  const lowered = lowerShort(file, history, { ...loading.options, ...(replaced && { needsVersion: true }) });
   const { long, next } = lowered;
+  if (replaced) next.amendments = (replaced.shortForm?.records?.[next.number]?.amendments ?? 0) + 1;
   return { source: long && source.lowered(long as unknown as SchemaValue, next.origins), history, lowered };
 }
 
@@ -74,6 +77,22 @@ function readHistory({ document, source, sink }: ShortFile, { imports, loadLong 
   return refuse(
     `this file follows ${release ? `release ${release}` : "no release"}, but ${path} ends with release ${last}`,
     hint,
+  );
+}
+
+function readPrevious({ document, source, sink }: ShortFile, { imports, loadLong }: ShortLoading) {
+  const wanted = (document.release ?? 0) - 1;
+  if (wanted === 0) return undefined;
+  const path = previousPathOf(imports.path);
+  const text = attempt(() => imports.read(path));
+  const history = text === undefined ? undefined : loadLong(text);
+  const fits = typeof history === "object" && history.shortForm !== undefined && history.protocol === document.service;
+  if (fits && Object.keys(history.versions).length === wanted) return asWritten(history);
+  return void sink.report(
+    "H003",
+    source.key("/release"),
+    `an amendment starts from release ${wanted}, but ${path} ${text === undefined ? "is missing" : "is not its history"}`,
+    `copy ${historyPathOf(imports.path)} of release ${wanted} there, from version control`,
   );
 }
 

@@ -157,6 +157,12 @@ function checkSchemaVersion(
 
 /** A store runs each release once, so it would skip a migration that the release has gained since. */
 function checkHistory(history: StoredHistory, { schema }: ActiveVersion): void {
+  const amended = history.amendedRelease(schema);
+  if (amended !== undefined)
+    throw new UnreadableTablesError(
+      `this store has run another release ${amended} than this code has, because hawser release --amend has replaced one by the other. ` +
+        "Start the code that the store has run. To go on from there, take the store's history with hawser recover --discard-later, and release again",
+    );
   const differences = history.differences(schema);
   if (differences.length === 0) return;
   throw new UnreadableTablesError(
