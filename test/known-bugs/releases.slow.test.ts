@@ -117,7 +117,7 @@ knownBug("retried-answer", "a newer caller retries after a migration has replace
 });
 
 const CONVERTED = ["euros: Euros", "cents: { type: Cents, from: euros, via: toCents }"];
-const converting = (up: (euros: number) => number) => ({ conversions: { toCents: { up } } });
+const converting = (up: (euros: number) => number) => ({ conversions: { toCents: { up, down: null } } });
 const [original, edited] = [converting((euros) => euros * 100), converting((euros) => euros * 101)];
 
 knownBug("edited-conversion", "the value is in the stored answer of an idempotency key", async () => {

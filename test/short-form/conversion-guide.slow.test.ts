@@ -39,7 +39,7 @@ const conversions: Handlers["conversions"] = {
   splitName: { up: (name) => ({ first: name }), down: ({ first, last = "" }) => first + last },
   withNote: { up: (note) => note ?? "" },
   toMonths: { up: (age) => age * 12, down: (months) => months / 12, rounds: false },
-  toSum: { up: ({ amount, currency }) => ({ amount, currency }) },
+  toSum: { up: ({ amount, currency }) => ({ amount, currency }), down: null },
   toSlug: { up: (title) => title.toLowerCase() },
 };
 const commands: Handlers["commands"] = { AddItem: ({ id, cents }, { tables }) => tables.items.put({ id, cents }) };
@@ -47,11 +47,13 @@ export const wrong: Handlers[] = [
   // @ts-expect-error
   { commands },
   // @ts-expect-error
-  { commands, conversions: { ...conversions, toCents: { up: (euros) => euros.toFixed(2) } } },
+  { commands, conversions: { ...conversions, toCents: { up: (euros) => euros.toFixed(2), down: null } } },
+  // @ts-expect-error
+  { commands, conversions: { ...conversions, toCents: { up: (euros) => Math.trunc(euros * 100) } } },
   // @ts-expect-error
   { commands, conversions: { ...conversions, withNote: { up: (note) => note } } },
   // @ts-expect-error
-  { commands, conversions: { ...conversions, splitName: { up: (last) => ({ last }) } } },
+  { commands, conversions: { ...conversions, splitName: { up: (last) => ({ last }), down: null } } },
   // @ts-expect-error
   { conversions, commands: { AddItem: ({ id, euros }, { tables }) => tables.items.put({ id, cents: euros }) } },
   // @ts-expect-error

@@ -56,7 +56,7 @@ test("a result that up refuses is stored, and its job does not run again", async
 
 test("a value that cannot cross fails its call, and changes nothing", async () => {
   const shop = await Shop.open();
-  await shop.run(2, { toCents: { up: toCents.up } });
+  await shop.run(2, { toCents: { up: toCents.up, down: null } });
   const old = await shop.client(1);
   await expect(old.place({ order: { id: 2, buyer: ann, euros: -1 } })).rejects.toMatchObject(outdated);
   await expect(old.tip({ id: 1, euros: 1 })).rejects.toMatchObject(outdated);
@@ -101,7 +101,7 @@ test("a client that is ahead gets converted values or an error", async () => {
 
 test("a row that the active release cannot hold waits for the upgrade", async () => {
   const shop = await Shop.open();
-  await shop.run(2, { toCents: { up: toCents.up } }, "manual");
+  await shop.run(2, { toCents: { up: toCents.up, down: null } }, "manual");
   const place = () => shop.http("/commands/Place", { order: { id: 2, buyer: ann, euros: 1 } });
   expect(await place()).toMatchObject([503, { code: "ERR_MIGRATING" }]);
   await shop.server.upgrade();
@@ -138,7 +138,9 @@ test.each([
   ["calls Math.random", () => Math.round(Math.random())],
 ])("a start is refused if up %s, and the former code still starts", async (reason, up) => {
   const shop = await Shop.open();
-  await expect(shop.run(2, { toCents: { up } })).rejects.toThrow(new RegExp(`the row .* from release 1: .*${reason}`));
+  await expect(shop.run(2, { toCents: { up, down: null } })).rejects.toThrow(
+    new RegExp(`the row .* from release 1: .*${reason}`),
+  );
   await shop.run(1);
   expect((await shop.http("/queries/Total", { id: 0 }))[1].euros).toBe(19.99);
 });
@@ -147,7 +149,9 @@ test("the dry run refuses an up whose result is another today", async () => {
   const shop = await Shop.open();
   const today = Date.now();
   const up = (euros: number) => toCents.up(euros) + Number(Math.abs(Date.now() - today) < 86_400_000);
-  await expect(shop.run(2, { toCents: { up } })).rejects.toThrow("calls Date.now() and gives another result");
+  await expect(shop.run(2, { toCents: { up, down: null } })).rejects.toThrow(
+    "calls Date.now() and gives another result",
+  );
 });
 
 test("up may read the clock if its result does not depend on it", async () => {
@@ -161,12 +165,14 @@ test("service() checks the functions", async () => {
   const { service } = await shopBuild(2);
   expect(() => service(shopHandlers(2, { toCents: toCents.up }))).toThrow("conversions.toCents.up is missing");
   expect(() => service(shopHandlers(2, { toCents: { ...toCents, down: 1 } }))).toThrow("must be a function");
+  for (const pair of [{ up: toCents.up }, { up: toCents.up, down: undefined }])
+    expect(() => service(shopHandlers(2, { toCents: pair }))).toThrow(/toCents.down is missing.*write down: null/);
   expect(() => service(shopHandlers(3))).toThrow("conversions.splitName is not in the generated code");
 });
 
 test("a watch over HTTP whose first answer cannot cross gets the status of its query", async () => {
   const shop = await Shop.open();
-  await shop.run(2, { toCents: { up: toCents.up } });
+  await shop.run(2, { toCents: { up: toCents.up, down: null } });
   const response = await fetch(`${shop.url}/watch/v1/List`);
   expect([response.status, await response.json()]).toMatchObject([410, { code: "ERR_VERSION_TOO_OLD" }]);
   const headers = { accept: "text/event-stream", "sec-fetch-dest": "empty", "cache-control": "no-cache" };

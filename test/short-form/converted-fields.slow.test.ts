@@ -85,7 +85,7 @@ test("conversions form chains, and keep their names when fields are renamed or a
 
 test("a caller that is older than a field needs neither its down nor a stand-in", async () => {
   const added = "a: { type: int, fallback: 4 }, c: { type: int, fallback: 1 }";
-  const { up, down, plain, message } = await history(["", added, B], { double: { up: double.up } });
+  const { up, down, plain, message } = await history(["", added, B], { double: { up: double.up, down: null } });
   expect(up(1, {})).toEqual({ b: 8 });
   expect(down(1, { b: 3 })).toEqual({});
   expect(() => down(2, { b: 3 })).toThrow("double has no down");
@@ -236,14 +236,16 @@ test.each([
   "first: { type: string, from: name, via: split }, last: { type: string?, from: name, via: split }",
   "parts: { type: Name, from: name, via: split } | Name: { fields: { first: string, last: string? } }",
 ])("a misspelt optional field in a result is refused: %s", async (state) => {
-  const { up } = await history(["name: string", state], { split: { up: () => ({ first: "A", lastName: "B" }) } });
+  const { up } = await history(["name: string", state], {
+    split: { up: () => ({ first: "A", lastName: "B" }), down: null },
+  });
   expect(() => up(1, { name: "A B" })).toThrow("conversions.split.up returns the unknown field lastName");
 });
 
 test("a missing return counts as a loss, and release names an optional field that was left behind", async () => {
   const other = "view: View? | View: { fields: { a: int? } }";
   const states = [`a: int, ${other}`, `b: { type: int?, from: a, via: forget }, ${other}`];
-  const { codecs, plain, message, notes } = await history(states, { forget: { up() {} } });
+  const { codecs, plain, message, notes } = await history(states, { forget: { up() {}, down: null } });
   expect(codecs.row.rounding(plain(1, "row").encode(message("row", { a: 1 }), 1))).toContain("up returns nothing");
   expect(notes).toContain("Not converted, although it has the old name: View.a.");
 });

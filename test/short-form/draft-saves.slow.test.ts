@@ -83,7 +83,9 @@ test("a conversion of a later save converts rows, jobs and stored answers, and c
   await store.pay(2);
   const rounding = { conversions: { toCents: { up: Math.round, down: Number } } };
   await expect(store.save(schemaOf(noted, CENTS), rounding)).rejects.toThrow(/row \[ 2 \].*rounds it/);
-  await store.save(schemaOf(noted, CENTS.replace("toCents", "wrong")), { conversions: { wrong: { up: () => 7 } } });
+  await store.save(schemaOf(noted, CENTS.replace("toCents", "wrong")), {
+    conversions: { wrong: { up: () => 7, down: null } },
+  });
   expect(await store.pay(2)).toMatchObject(priced({ cents: 7 }));
   const changes = await store.save(schemaOf(noted, CENTS), { conversions: { toCents } });
   expect(changes).toContain("rows of orders get cents from euros via toCents (2)");
@@ -104,7 +106,7 @@ test("a field that an earlier save has removed is converted or restored, and nev
   expect(await store.save(schemaOf("", ""))).toContain("lose the field Price.euros");
   const part = "{ type: string, from: name, via: splitName }";
   const split = `first: ${part}, last: ${part}`;
-  const conversions = { splitName: { up: splitName.up } };
+  const conversions = { splitName: { up: splitName.up, down: null } };
   await store.save(schemaOf(split, EUROS), { conversions });
   expect(store.rows()).toEqual([{ id: 1, first: "Ann", last: "Lee", ...priced({ euros: 2 }) }]);
 

@@ -75,7 +75,7 @@ test("for an old caller's command that was answered just before a kill", async (
   const { project, first, second } = await twoReleases(pay, "args: { euros: int", `args: { ${CENTS}`);
   const Pay = ({ cents }: Untyped, { tables }: Untyped) => void tables.items.put({ id: 1, euros: cents });
   const run = async (up: (euros: number) => number, name: string) => {
-    const stateMachine = second.service({ commands: { Fill, Pay }, conversions: { toCents: { up } } });
+    const stateMachine = second.service({ commands: { Fill, Pay }, conversions: { toCents: { up, down: null } } });
     const engine = lmdbEngine({ directory: project.path(name) });
     // No idle leader writes a check by itself in this test.
     const limits = { lastCheckAfterMs: 1e6 };

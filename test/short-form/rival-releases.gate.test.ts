@@ -17,7 +17,7 @@ test("a client of another branch's release with the same number is refused", asy
   const paid: number[] = [];
   const commands = { Pay: ({ cents }: Untyped) => void paid.push(cents) };
   const deployment = new Deployment();
-  const conversions = { convert: { up: (euros: number) => euros * 100 } };
+  const conversions = { convert: { up: (euros: number) => euros * 100, down: null } };
   await deployment.deploy(second.service({ commands, conversions }), { api: second.api });
   const old = await first.connect(deployment.server.address);
   const rival = await (await branchWith("mills")).second.connect(deployment.server.address);

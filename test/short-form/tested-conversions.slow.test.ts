@@ -47,7 +47,7 @@ test.each([undefined, "manual"] as const)(
 );
 
 test("without down an old caller is outdated, and an old worker leaves the job to a new one", async () => {
-  const { current, old } = await started({ toCents: { up: toCents.up } });
+  const { current, old } = await started({ toCents: { up: toCents.up, down: null } });
   await old.submit({ type: "Place", order });
   await expect(old.submit({ type: "Tip", id: 1, euros: 1 })).rejects.toMatchObject({ cause: "Outdated" });
   await expect(old.query({ type: "List" })).rejects.toMatchObject({ cause: "Outdated" });

@@ -1,12 +1,13 @@
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
 import { Obstacle } from "./obstacle.ts";
+import type { ConversionSite } from "./plan.ts";
 import { type ConversionInput, type PureConvert, pure } from "./purity.ts";
 
 export type Way = "up" | "down";
 
 type Convert = (value: unknown) => unknown;
-type Pair = { readonly [Name in Way]?: Convert } & { readonly rounds?: boolean };
+type Pair = { readonly up?: Convert; readonly down?: Convert | null; readonly rounds?: boolean };
 
 /** The functions that a service's author has written for its conversions. */
 export class ConversionFunctions {
@@ -16,8 +17,8 @@ export class ConversionFunctions {
   runner: (() => { convert(name: string, way: Way, input: ConversionInput): unknown } | undefined) | undefined;
   readonly #pairs: Readonly<Record<string, Pair | undefined>>;
 
-  /** Throws `InvalidArgumentError` unless there is exactly one `up` for each conversion. */
-  constructor(sites: readonly { readonly via: string }[], given: object) {
+  /** Throws `InvalidArgumentError` unless there is exactly one `up` for each conversion, and a `down` where one is needed. */
+  constructor(sites: readonly ConversionSite[], given: object) {
     const names = new Set(sites.map(({ via }) => via));
     const unknown = Object.keys(given).find((name) => !names.has(name));
     if (unknown !== undefined)
@@ -30,6 +31,10 @@ export class ConversionFunctions {
       const pair = this.#pairs[name];
       checkPair(path, pair);
       const { up, down } = pair;
+      if (down === undefined && sites.some((site) => site.via === name && removesSource(site)))
+        throw new InvalidArgumentError(
+          `the handler ${path}.down is missing. Old clients and a rollback need it, and it shows the values that up rounds. If there is no way back, write down: null`,
+        );
       this.handlers[name] = {
         up: pure(`${path}.up`, up.bind(pair)),
         ...(down && { down: pure(`${path}.down`, down.bind(pair)) }),
@@ -38,7 +43,7 @@ export class ConversionFunctions {
   }
 
   has(name: string, way: Way): boolean {
-    return this.#pairs[name]?.[way] !== undefined;
+    return this.handlers[name]?.[way] !== undefined;
   }
 
   sourceOfUp(name: string): string {
@@ -59,12 +64,17 @@ export class ConversionFunctions {
   }
 }
 
+function removesSource({ replaced, to }: ConversionSite): boolean {
+  return replaced.some((field) => !to.includes(field));
+}
+
 function checkPair(path: string, pair: Pair | undefined): asserts pair is Pair & { readonly up: Convert } {
   if (pair?.up === undefined) throw new InvalidArgumentError(`the handler ${path}.up is missing`);
   checkKeys(pair, ["up", "down", "rounds"], path);
   for (const [key, value] of Object.entries(pair)) {
     const type = key === "rounds" ? "boolean" : "function";
-    if (value !== undefined && typeof value !== type)
+    const isAbsent = value === undefined || (value === null && key === "down");
+    if (!isAbsent && typeof value !== type)
       throw new InvalidArgumentError(`${path}.${key} is ${describe(value)}, it must be a ${type}`);
   }
 }

@@ -79,7 +79,7 @@ test("a converted index depends on the program until its rows are rewritten, and
       toDebt: { up: (euros: number) => 50 + euros * factor, down: (debt: number) => (debt - 50) / factor },
     },
   });
-  expect(await deploy(build, { conversions: { toDebt: { up: (euros: number) => 9 - euros } } })).toEqual([
+  expect(await deploy(build, { conversions: { toDebt: { up: (euros: number) => 9 - euros, down: null } } })).toEqual([
     "items.byPrice",
   ]);
   expect(await deploy(build, scaled(2))).toEqual(["items.byPrice"]);

@@ -68,7 +68,9 @@ export class ConversionPlan {
       const before = (fields: readonly string[]) => this.#valueType(site, fields, since - 1);
       const after = (fields: readonly string[]) => this.#valueType(site, fields, since);
       const up = `up: (old: ${before(from)}) => ${after(to)}`;
-      const down = `down?: (value: ${after([...kept, ...to])}) => ${before(replaced)}; rounds?: boolean`;
+      // A field that only becomes required is valid in the older release as it is.
+      const mark = replaced.every((field) => to.includes(field)) ? "?" : "";
+      const down = `down${mark}: ((value: ${after([...kept, ...to])}) => ${before(replaced)}) | null; rounds?: boolean`;
       types.set(via, (types.get(via) ?? new Set()).add(replaced.length === 0 ? `{ ${up} }` : `{ ${up}; ${down} }`));
     }
     return [...types].map(([via, uses]) => `${via}: ${[...uses].join("\n  & ")};`);
