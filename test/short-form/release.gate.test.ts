@@ -52,7 +52,7 @@ test("says what changes, and releases a loss only when it is accepted", async ()
           An old client that sends a row back ERASES the value, unless the handler looks at callVersion.
           Jobs of Mail that have such a value wait for a worker of this release.
           Indexes sort it after all older values.
-      ~ this release cannot run beside release 1
+      ~ this release needs a stop: it cannot run beside release 1
           Only one of the two refuses the calls that need Issue.note.
           A rolling upgrade is REFUSED. Stop all members cleanly, deploy, and start them.
     Nothing is released. If you accept the effects that are in capitals, add --yes.

@@ -25,6 +25,7 @@ async function rolledBack(build: Build, own: object): Promise<unknown> {
 test("the rollback of a new key names its migration, and versionChanged has the removed table", async () => {
   const { project, second, notes } = await twoReleases(schema, ...newKey());
   expect(notes).toContain("A rollback FAILS because nothing moves the rows of accounts back");
+  expect(notes).toContain("Let its down put each row into users.");
   await expect(rolledBack(second, { migrations: { number: up } })).rejects.toThrow(
     "migrations.number cannot be rolled back: write it as { up, down }",
   );

@@ -52,7 +52,7 @@ test.each(Object.entries(changes))(
   "%s is read rightly or not at all",
   async (_, change) => {
     const build = await buildOf(change);
-    expect(build.notes.includes("cannot run beside release 1")).toBe(!change.onlyAdds);
+    expect(build.notes).toContain("needs a stop: it cannot run beside release 1");
     for (const [period, reach] of Object.entries(periods)) {
       const machine = await beforeUpgrade(build, handlersOf(change));
       await reach(machine);
