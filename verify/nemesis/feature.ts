@@ -49,7 +49,11 @@ type Types = Omit<FirstTypes, "migrations" | "serverRequest"> & {
   >;
   serverRequest: Notice;
 };
-type Migration<Row> = { before: Row; after: Row; removedTables: Record<never, never> };
+// biome-ignore lint/suspicious/noConfusingVoidType: `undefined` would not accept a function without `return`.
+type Migration<Row> = { before: Row; after: Row; returned: Row | void } & Record<
+  "removedTables" | "tablesBefore" | "tablesAfter",
+  Record<never, never>
+>;
 
 export type Context = ServiceContext<Types> & {
   readonly session?: { readonly user?: string | undefined } | undefined;
