@@ -3,7 +3,7 @@ import { openShop, refusalOf } from "../support/price-shop.ts";
 import { knownBug } from "./known-bug.ts";
 
 const CONVERTED = ["euros: Euros", "cents: { type: Cents, from: euros, via: toCents }"];
-const converting = (up: (euros: number) => number) => ({ conversions: { toCents: { up } } });
+const converting = (up: (euros: number) => number) => ({ conversions: { toCents: { up, down: null } } });
 
 knownBug("clock-conversion", "its result differs only at times that are not tried", async () => {
   const { project, deploy } = await openShop();
