@@ -2,6 +2,7 @@ import { asCaller } from "hawser/run";
 import { UnavailableError } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
+import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import { altered } from "../support/altered-engine.ts";
 import { newDirectory } from "../support/directories.ts";
 import { HeldBuild } from "../support/held-build.ts";
@@ -192,7 +193,9 @@ async function openShop({ edits, options }: Obstacle) {
   await filling.stop();
 
   const migrations = project.read().includes("migrations") ? { migrations: { touch: stallingStep(faults) } } : {};
-  const heldBuild = new HeldBuild(second.service({ ...handlers, ...migrations }, { upgrade: "manual" }));
+  // Only a migration that 0.5.0 has begun locks a table.
+  const code = second.service({ ...handlers, ...migrations }, { upgrade: "manual" });
+  const heldBuild = new HeldBuild("migrations" in migrations ? withBatchedMigrations(code) : code);
   const engine = lmdbEngine({ directory });
   const propose: typeof engine.propose = (...parameters) => {
     if (!faults.isStoreFull) return engine.propose(...parameters);

@@ -2,15 +2,14 @@ import { readdirSync } from "node:fs";
 import { limits } from "hawser/server";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
-import { EngineError } from "../../runtime/engine/consensus.ts";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
-import { deferred } from "../../runtime/shell/deferred.ts";
 import { build, clubOf, schemaOf } from "../support/club.ts";
 import { disturbDisk } from "../support/disk-faults.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
 import { Cluster, checkpointsIn, problemsOfServer } from "./cluster.ts";
 
 const second = await build(schemaOf(2));
+const NO_BUILD = { steps: [], progress: { doneRows: 0, totalRows: 0 }, activate() {}, release() {} };
 
 describeWithEtcd("a member after a deploy", () => {
   const normal = { ...limits };
@@ -29,14 +28,18 @@ describeWithEtcd("a member after a deploy", () => {
     return () => void Object.assign(limits, normal);
   });
 
-  test("is not ready during the dry run of its release, and does not blame its link to the leader", async () => {
+  test("is not ready during the build of its release, and does not blame its link to the leader", async () => {
     const cluster = await Cluster.create(etcd.endpoints);
     await cluster.startAll();
     await cluster.grow();
     for (const name of ["c", "b", "a"] as const) await cluster.stop(name);
     const stateMachine = clubOf(second);
-    const dryRun = deferred();
-    const begin = vi.spyOn(migratorOf(stateMachine)!, "startDryRun").mockReturnValue(dryRun.promise as Promise<never>);
+    let problem: string | undefined;
+    function* work() {
+      while (problem === undefined) yield;
+      return [problem];
+    }
+    const begin = vi.spyOn(migratorOf(stateMachine)!, "build").mockReturnValue({ ...NO_BUILD, work: work() });
     const leader = await cluster.start("a", { stateMachine });
     await cluster.leader();
     const follower = await cluster.start("b", { stateMachine: clubOf(second) });
@@ -48,7 +51,7 @@ describeWithEtcd("a member after a deploy", () => {
     noteLink?.("no leader");
     for (const server of [leader, follower]) expect(problemsOfServer(server)).toHaveProperty("upgrading");
     expect(problemsOfServer(follower)).not.toHaveProperty("cut_off");
-    dryRun.reject(new EngineError("ERR_STATE_MACHINE_VERSION", "a row does not fit"));
+    problem = "a row does not fit";
     await expect(leader.stopped).rejects.toThrow("a row does not fit");
   });
 

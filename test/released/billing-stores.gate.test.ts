@@ -4,6 +4,7 @@ import type { ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { newDirectory } from "../support/directories.ts";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { type BillingContent, FEE, openOffice } from "./programs/billing/billing.ts";
 import { addedMessages, chunksIn, kindsIn, prepareStore, printed } from "./service-stores.ts";
@@ -48,6 +49,7 @@ describe.each(["stopped", "killed", "backup", "archive"])("billing-%s", (kind) =
   });
 
   test("undoes its migration, and keeps each idempotency key in its tenant", async () => {
+    serveOlderVersions();
     const { office, content } = await open(kind);
     await office.order("rows/delete?table=events", ["stall"]);
     await office.server.upgrade({ version: 1 });

@@ -4,6 +4,7 @@ import type { ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { newDirectory } from "../support/directories.ts";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { contentOf, unpack } from "./open-store.ts";
 import { courier } from "./programs/courier/courier.ts";
@@ -40,6 +41,7 @@ describe.each(archives)("courier-%s", (kind) => {
     ["an entry", String(noon?.index), noon],
     ["a time", new Date(evening?.atUnixMs ?? 0).toJSON(), evening],
   ])("is restored to %s", async (_, at, moment) => {
+    serveOlderVersions();
     const { directory } = await storeOf(kind, "--at", at);
     await withDepot(directory, false, async ({ look }) => {
       expect(await look()).toMatchObject({ customers: moment?.customers, events: moment?.events });

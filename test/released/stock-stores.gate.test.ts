@@ -5,6 +5,7 @@ import { type ConsensusEngine, restoreBackup, type ServerReport, startServer, ve
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
 import { contentOf, etcdWith, unpack } from "./open-store.ts";
 import { api } from "./programs/stock/generated/http.ts";
@@ -69,6 +70,7 @@ test.each(["8c7fee1/stock-killed", "8c7fee1/stock-etcd"])("the log of %s has eac
 
 /** `next`: the schema of a version 4, to which the service changes at the end. */
 async function expectWholeStock(engine: ConsensusEngine, content: StockContent, next?: typeof switched): Promise<void> {
+  serveOlderVersions();
   const [calls, reports]: [string[], ServerReport[]] = [[], []];
   await using server = await startServer({
     memberId: "a",

@@ -2,6 +2,7 @@ import type { ConsensusEngine, ServerOptions, ServerReport } from "hawser/server
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, vi } from "vitest";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { contentOf, etcdWith } from "./open-store.ts";
 import { type Program, type Running, startProgram, type TailContent } from "./programs/tails/program.ts";
 import { prepareStore, setClock } from "./service-stores.ts";
@@ -23,6 +24,7 @@ export async function openTail(
   fixture: string,
   stateStorage: ServerOptions["stateStorage"] = "memory",
 ): Promise<OpenTail> {
+  serveOlderVersions();
   const store = `0.5.0/tails/${fixture}`;
   const content = contentOf<TailContent>(store);
   const newEngine = await enginesOf(store, content);
@@ -47,6 +49,14 @@ export async function openTail(
       expect(await running.look()).toEqual(before);
     },
   };
+}
+
+/** Opens such a store as a deployment does. */
+export async function deployOn(program: Program, fixture: string): Promise<Running> {
+  const store = `0.5.0/tails/${fixture}`;
+  const newEngine = await enginesOf(store, contentOf<TailContent>(store));
+  onTestFinished(() => void vi.useRealTimers());
+  return await startProgram(program, { engine: newEngine() });
 }
 
 /** Checks that each command gets its first answer again, and is not applied twice. */

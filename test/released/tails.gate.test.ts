@@ -6,12 +6,17 @@ import { kiosk } from "./programs/tails/kiosk/kiosk.ts";
 import { library } from "./programs/tails/library/library.ts";
 import { failJobs, porter } from "./programs/tails/porter/porter.ts";
 import { vault } from "./programs/tails/vault/vault.ts";
-import { expectStoredAnswers, type OpenTail, openTail } from "./tail-tests.ts";
+import { deployOn, expectStoredAnswers, type OpenTail, openTail } from "./tail-tests.ts";
 
 // Opens the stores that 0.5.0 has left at a kill. README.md says which rule each of their tails breaks.
 
 describe("on LMDB", () => {
   test.each(["library-pending-killed", "library-pending-archive"])("%s", pendingLibrary);
+  test("library-pending-killed upgrades at its start", async () => {
+    await using running = await deployOn(library, "library-pending-killed");
+    expect(await running.look()).toMatchObject({ version: 2, rows: { fines: [{ cents: 150 }] } });
+    expect(await running.submit(2, { type: "CountTags" })).toMatchObject({ count: 2 });
+  });
   test("library-stalled-killed, repaired", () => repairedLibrary("library-stalled-killed"));
   test("library-stalled-killed, cancelled", () => cancelledLibrary("library-stalled-killed"));
   test("gauge-nan-killed", () => unreleasedGauge("gauge-nan-killed"));

@@ -163,9 +163,10 @@ describe("a start whose upgrade is refused", () => {
     expect(formatOf(await startFormer())).toBe(5);
   });
 
-  test("only by the new rules names the ways back", async () => {
-    const { refusal } = await refusedStart(() => Math.random());
-    expect(refusal).toMatch(/Math\.random.*The log has got format 6.*before-log-format-6/s);
+  test("only after the log has switched names the ways back", async () => {
+    let callCount = 0;
+    const { refusal } = await refusedStart(() => ++callCount > 1 && JSON.parse("{"));
+    expect(refusal).toMatch(/SyntaxError.*The log has got format 6.*before-log-format-6/s);
   });
 });
 

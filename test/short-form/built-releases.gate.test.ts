@@ -77,7 +77,8 @@ test("a retry learns only that it was handled if a migration has replaced a fiel
   const { project, deployment, deploy } = await openShop();
   await project.edit(...REPLACED).release();
   await deploy({ migrations: { scale } });
-  const retry = (release: number) => post(`${deployment.url}/commands/v${release}/Add`, {}, { "idempotency-key": "add" });
+  const retry = (release: number) =>
+    post(`${deployment.url}/commands/v${release}/Add`, {}, { "idempotency-key": "add" });
   expect((await retry(2)).body).toMatchObject({ outcome: "applied" });
 });
 
@@ -117,7 +118,10 @@ commands: { Ban: {}, Buy: { returns: { isSold: boolean } } }
         user,
       });
 
-    await deploy({ commands, allow: { ...anyone, Buy: (caller: Untyped, _: Untyped, context: Untyped) => isWelcome(caller, context) } });
+    await deploy({
+      commands,
+      allow: { ...anyone, Buy: (caller: Untyped, _: Untyped, context: Untyped) => isWelcome(caller, context) },
+    });
     expect((await call("Buy")).status).toBe(403);
     const Buy = (_: Untyped, context: Untyped) => ({ isSold: isWelcome(context.caller, context) });
     await deploy({ commands: { Ban, Buy }, allow: anyone });

@@ -1,5 +1,7 @@
+/** The handlers in `changed` run after each row of a migration, and meet only tables whose steps have ended. */
 import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
+import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import type { Untyped } from "../support/short-project.ts";
 import { twoReleases } from "../support/two-releases.ts";
 
@@ -7,21 +9,34 @@ const SCHEMA = `service: shop
 tables:
   orders: { fields: { id: id, cents: int } }
   shops: { fields: { name: string }, key: name }
+  notes: { fields: { id: id, text: string } }
 commands: { Ping: {} }
 jobs: { Report: {} }
 `;
 const EDITS = [
-  ...["name: string", "name: string, revenue: { type: int, fallback: 0 }, note: string?"],
+  ...["name: string", "name: string, revenue: { type: int, fallback: 0 }"],
   ...["cents: int", "cents: int, isCounted: { type: bool, fallback: false }"],
-  ...["commands:", "migrations: { count: orders, describe: shops }\ncommands:"],
+  ...["commands:", "migrations: { open: shops, count: orders, describe: notes }\ncommands:"],
 ];
 const ALWAYS = { commands: { Ping() {} }, jobs: { Report: {} } };
 const ordersOf = (length: number) => Array.from({ length }, (_, at) => ({ id: at + 1, cents: 10 }));
+const rowsWith = (length: number) => ({
+  orders: ordersOf(length),
+  shops: [{ name: "a" }],
+  notes: [{ id: 1, text: "" }],
+});
 const counted = (order?: Untyped) => (order?.isCounted ? order.cents : 0);
-const describe = (shop: Untyped) => ({ ...shop, note: `has ${shop.revenue}` });
+const describe = (note: Untyped, { tables }: Untyped) => ({ ...note, text: `has ${tables.shops.get("a").revenue}` });
 const totalling = (step = describe) => ({
   migrations: {
-    count: { up: (order: object) => ({ ...order, isCounted: true }), changed: { orders: "run" } },
+    open: (shop: object) => ({ ...shop, revenue: 0 }),
+    count: {
+      up(order: object, { jobs }: Untyped) {
+        jobs.add({ type: "Report" });
+        return { ...order, isCounted: true };
+      },
+      changed: { orders: "run" },
+    },
     describe: step,
   },
   changed: {
@@ -33,92 +48,51 @@ const totalling = (step = describe) => ({
 
 async function newShop() {
   const { second } = await twoReleases(SCHEMA, ...EDITS);
-  return (handlers: object, options: object): Promise<Untyped> =>
-    testService(() => second.service({ ...ALWAYS, ...handlers }, { upgrade: "manual" }), options);
+  return (handlers: object, options: object, adapt = (code: Untyped) => code): Promise<Untyped> =>
+    testService(() => adapt(second.service({ ...ALWAYS, ...handlers }, { upgrade: "manual" })), options);
 }
 
-test("a step sees the total that an earlier step has built", async () => {
+test("a step sees the total that an earlier step has built, and all steps share one log entry", async () => {
   const open = await newShop();
-  for (const length of [3, 499, 500, 600]) {
-    const machine = await open(totalling(), { version: 1, rows: { orders: ordersOf(length), shops: [{ name: "a" }] } });
-    await machine.upgrade(2);
-    expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: length * 10, note: `has ${length * 10}` }]);
+  for (const length of [3, 255, 256, 600]) {
+    const machine = await open(totalling(), { version: 1, rows: rowsWith(length) });
+    await machine.upgrade(2, { wait: false });
+    expect(machine.tables.notes.range()).toEqual([{ id: 1, text: `has ${length * 10}` }]);
   }
 });
 
-test("the steps of a small migration share one log entry", async () => {
+test("changed cannot add to a total whose own step comes later", async () => {
   const open = await newShop();
-  const machine = await open(totalling(), { version: 1, rows: { orders: ordersOf(3), shops: [{ name: "a" }] } });
-  await machine.upgrade(2, { wait: false });
-  expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: 30, note: "has 30" }]);
+  const { migrations, changed } = totalling();
+  const { count, ...others } = migrations;
+  const machine = await open({ migrations: { count, ...others }, changed }, { version: 1, rows: rowsWith(3) });
+  await expect(machine.upgrade(2)).rejects.toThrow("migrations.open has not yet migrated all rows of shops");
 });
 
-test("a step that fails keeps the jobs of the step before it", async () => {
+test("a step that fails leaves none of the jobs of the step before it, and the next upgrade adds them once", async () => {
   const open = await newShop();
-  let callCount = 0;
   let isFixed = false;
-  const handlers = totalling((shop) => {
-    if (++callCount > 1 && !isFixed) throw new Error("the dry run is over");
-    return describe(shop);
-  });
-  const up = (order: object, { jobs }: Untyped) => {
-    jobs.add({ type: "Report" });
-    return { ...order, isCounted: true };
-  };
-  const migrations = { ...handlers.migrations, count: { ...handlers.migrations.count, up } };
-  const rows = { orders: ordersOf(3), shops: [{ name: "a" }] };
-  const machine = await open({ ...handlers, migrations }, { version: 1, rows, expectedErrors: /dry run is over/ });
-  await expect(machine.upgrade(2)).rejects.toThrow("the dry run is over");
+  const handlers = totalling((note, context) => (isFixed ? describe(note, context) : JSON.parse("{")));
+  const machine = await open(handlers, { version: 1, rows: rowsWith(3) });
+  await expect(machine.upgrade(2)).rejects.toThrow("SyntaxError");
+  expect(machine.jobs()).toEqual([]);
   isFixed = true;
-  await machine.advance(60_000);
-  expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: 30, note: "has 30" }]);
-  expect(machine.jobs()).toHaveLength(3);
+  await machine.upgrade(2);
+  expect([machine.tables.notes.get(1).text, machine.jobs().length]).toEqual(["has 30", 3]);
 });
 
-test("in a rollback, changed can save a value before the step of its table drops it", async () => {
+test("a migration that 0.5.0 has begun and that stalls in a later step can be cancelled, or go on", async () => {
   const open = await newShop();
-  const raise = ({ id, cents }: Untyped) => ({ id, cents: cents + 1, isCounted: false });
-  const same = (row: object) => row;
-  const byStep = { down: raise };
-  const byHandler = {
-    down: same,
-    versionChanged: (_: number, { tables }: Untyped) => void tables.orders.put(raise(tables.orders.get(1))),
-  };
-  for (const { down, ...others } of [byStep, byHandler]) {
-    const handlers = {
-      ...others,
-      migrations: { count: { up: same, down, changed: { orders: "run" } }, describe: { up: same, down: same } },
-      changed: {
-        orders(_: Untyped, { tables: { shops } }: Untyped) {
-          shops.put({ name: shops.get("a").note ?? "lost", revenue: 0 });
-          shops.delete("a");
-        },
-      },
-    };
-    const rows = { orders: [{ id: 1, cents: 10, isCounted: true }], shops: [{ name: "a", revenue: 0, note: "kept" }] };
-    const machine = await open(handlers, { version: 2, rows });
-    await machine.upgrade(1);
-    expect(machine.tables.shops.range()).toMatchObject([{ name: "kept" }]);
-  }
-});
-
-test("a migration that stalls in its second step can be cancelled, or go on", async () => {
-  const open = await newShop();
-  const rows = { orders: ordersOf(3), shops: [{ name: "a" }] };
+  const rows = rowsWith(3);
   for (const isCancelled of [true, false]) {
-    let hasPassedDryRun = false;
     let isFixed = false;
-    const failing = (shop: Untyped) => {
-      if (hasPassedDryRun && !isFixed) throw new Error("stalled");
-      hasPassedDryRun = true;
-      return describe(shop);
-    };
-    const machine = await open(totalling(failing), { version: 1, rows, expectedErrors: /stalled/ });
-    await expect(machine.upgrade(2)).rejects.toThrow("stalled");
+    const handlers = totalling((note, context) => (isFixed ? describe(note, context) : JSON.parse("{")));
+    const machine = await open(handlers, { version: 1, rows, expectedErrors: /SyntaxError/ }, withBatchedMigrations);
+    await expect(machine.upgrade(2)).rejects.toThrow("SyntaxError");
     isFixed = true;
     await (isCancelled ? machine.upgrade(1) : machine.advance(60_000));
-    const shop = isCancelled ? { name: "a", revenue: 0 } : { name: "a", revenue: 30, note: "has 30" };
-    expect(machine.tables.shops.range()).toEqual([shop]);
+    expect(machine.tables.shops.range()).toEqual([{ name: "a", revenue: isCancelled ? 0 : 30 }]);
+    expect(machine.tables.notes.get(1).text).toBe(isCancelled ? "" : "has 30");
     expect(machine.tables.orders.range()).toEqual(rows.orders.map((order) => ({ ...order, isCounted: !isCancelled })));
   }
 });

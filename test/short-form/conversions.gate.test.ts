@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import type { Untyped } from "../support/short-project.ts";
 import { Shop, shopBuild, shopHandlers, toCents } from "./shop.ts";
 
@@ -65,64 +66,55 @@ test("a value that cannot cross fails its call, and changes nothing", async () =
   expect((await shop.http("/queries/v2/Total", { id: 0 }))[1].cents).toBe(1999);
 });
 
-test("an idempotency key answers each release in its own shape, also after a rollback", async () => {
+test("an idempotency key answers only the release of its first call, and no retry runs again", async () => {
   const shop = await Shop.open();
-  await (await shop.client(1)).tip({ id: 1, euros: 1 }, { idempotencyKey: "old" });
+  const tipOld = async () => (await shop.client(1)).tip({ id: 1, euros: 1 }, { idempotencyKey: "old" });
+  await tipOld();
+  serveOlderVersions();
   await shop.run(2, { toCents: { ...toCents, rounds: true } }, "manual");
   await shop.server.upgrade();
   const client = await shop.client(2);
   const tip = async (idempotencyKey: string) => (await client.tip({ id: 1, cents: 100 }, { idempotencyKey })).cents;
-  expect([await tip("old"), await tip("new")]).toEqual([2099, 2199]);
+  await expect(tip("old")).rejects.toMatchObject({ outcome: "applied" });
+  expect([(await tipOld()).euros, await tip("new"), await tip("new")]).toEqual([20.99, 2199, 2199]);
   await shop.server.upgrade({ version: 1 });
-  expect([await tip("old"), await tip("new")]).toEqual([2099, 2199]);
   await shop.run(1);
   await expect(tip("new")).rejects.toMatchObject({ outcome: "applied" });
+  expect((await tipOld()).euros).toBe(20.99);
   expect((await shop.http("/queries/Total", { id: 0 }))[1].euros).toBe(21.99);
 });
 
-test("a client that is ahead gets converted values or an error", async () => {
+test("a client that is ahead gets an error until its release is deployed, which upgrades at once", async () => {
   const shop = await Shop.open();
   const client = await shop.client(2);
   await expect(client.list()).rejects.toMatchObject(ahead);
   await expect(client.place({ order: { id: 2, buyer: ann, cents: 5 } })).rejects.toMatchObject(ahead);
 
-  await shop.run(2, {}, "manual");
-  await client.place({ order: { id: 2, buyer: ann, cents: 5 } });
-  expect((await shop.http("/commands/v2/Place", { order: { id: 3, buyer: ann, cents: 6 } }))[0]).toBe(200);
-  expect((await client.list()).orders.map(({ cents }: Untyped) => cents)).toEqual([5, 6, 1999]);
-  expect((await shop.http("/queries/v2/Total", { id: 0 }))[1].cents).toBe(2010);
-  await expect(client.tip({ id: 1, cents: 1 })).rejects.toMatchObject(ahead);
-  expect(await shop.http("/commands/v2/Tip", { id: 1, cents: 1 })).toMatchObject([
-    400,
-    { code: "ERR_VERSION_TOO_NEW" },
-  ]);
-  await expect(client.place({ order: { id: 13, buyer: ann, cents: 5 } })).rejects.not.toMatchObject(ahead);
-});
-
-test("a row that the active release cannot hold waits for the upgrade", async () => {
-  const shop = await Shop.open();
   await shop.run(2, { toCents: { up: toCents.up, down: null } }, "manual");
-  const place = () => shop.http("/commands/Place", { order: { id: 2, buyer: ann, euros: 1 } });
-  expect(await place()).toMatchObject([503, { code: "ERR_MIGRATING" }]);
-  await shop.server.upgrade();
-  expect((await place())[0]).toBe(200);
+  await client.place({ order: { id: 2, buyer: ann, cents: 5 } });
+  expect((await shop.http("/commands/v1/Place", { order: { id: 3, buyer: ann, euros: 0.06 } }))[0]).toBe(200);
+  expect((await client.list()).orders.map(({ cents }: Untyped) => cents)).toEqual([5, 6, 1999]);
+  expect((await client.tip({ id: 1, cents: 1 })).cents).toBe(2000);
 });
 
 test("a rollback names the row that would not come back the same, until the loss is accepted", async () => {
   const shop = await Shop.open();
   await shop.run(2);
+  serveOlderVersions();
   await shop.run(3, {}, "manual");
   await shop.server.upgrade();
   await (await shop.client(3)).place({ order: { id: 2, buyer: { first: "Mary Ann", last: "Poe" }, cents: 5 } });
   expect((await shop.http("/queries/List"))[1].orders[0].buyer).toEqual({ name: "Mary Ann Poe" });
-  await expect(shop.server.upgrade({ version: 2 })).rejects.toThrow(/the row \[ 2 \] of orders .*buyer would be lost/);
+  await expect(shop.server.upgrade({ version: 2 })).rejects.toThrow(
+    /the row \[ 2 \] of orders would have buyer: .*Ann Poe.* in place of .*Mary Ann/,
+  );
   await shop.server.upgrade({ version: 2, acceptLoss: true });
   await expect.poll(() => shop.server.status().isRewriting).toBeFalsy();
   await shop.run(2);
   expect((await shop.http("/queries/List"))[1].orders[0].buyer).toEqual({ name: "Mary Ann Poe" });
 });
 
-test("the dry run names the rows and jobs that up rounds", async () => {
+test("the upgrade names the rows and jobs that up rounds", async () => {
   const shop = await Shop.open(0.125);
   const { message } = await shop.run(2).catch((error) => error);
   expect(message).toMatch(/the row \[ 1 \] of orders .*toCents rounds it .*0.125.*0.13/);
@@ -145,7 +137,7 @@ test.each([
   expect((await shop.http("/queries/Total", { id: 0 }))[1].euros).toBe(19.99);
 });
 
-test("the dry run refuses an up whose result is another today", async () => {
+test("the upgrade refuses an up whose result is another today", async () => {
   const shop = await Shop.open();
   const today = Date.now();
   const up = (euros: number) => toCents.up(euros) + Number(Math.abs(Date.now() - today) < 86_400_000);
@@ -189,7 +181,7 @@ test("a retry that the server cannot compare with its key's command says that th
   await expect(retry).rejects.toMatchObject({ code: "ERR_IDEMPOTENCY_KEY_REUSED", cause: "Ahead" });
 });
 
-test("the dry run ignores the noise of floats, and names a wrong down even if up may round", async () => {
+test("the upgrade ignores the noise of floats, and names a wrong down even if up may round", async () => {
   const shop = await Shop.open(19.99 * 5);
   const wrong = { ...toCents, down: (cents: number) => cents, rounds: true };
   await expect(shop.run(2, { toCents: wrong })).rejects.toThrow("conversions.toCents.down does not undo its up");

@@ -17,12 +17,12 @@ function Fill({ count }: Untyped, { tables }: Untyped): object {
   return { euros: count };
 }
 
-/** A store of the first release with this many rows. An upgrade rewrites two of them in each entry. */
+/** A store of the first release with this many rows. */
 async function storeWith(count: number) {
   const { project, first, second } = await twoReleases(schema, "euros: int", CENTS, "euros: int", CENTS);
   const start = async (stateMachine: Untyped, name: string, options: object) => {
     const engine = lmdbEngine({ directory: project.path(name) });
-    const own = { memberId: "a", address: "tcp://127.0.0.1:0", limits: { rowsRewrittenPerEntryMax: 2 } };
+    const own = { memberId: "a", address: "tcp://127.0.0.1:0" };
     const server = await startServer({ ...own, engine, stateMachine, onReport() {}, ...options });
     onTestFinished(() => server.stop());
     return server;
@@ -46,28 +46,16 @@ const original = (euros: number) => euros * 100;
 const reworded = (euros: number) => 10 * euros * 10;
 const editedFor = (one: number) => (euros: number) => euros * 100 + (euros === one ? 1 : 0);
 
-test("after a kill right after the upgrade", async () => {
-  const { project, run } = await storeWith(1);
-  await run(original, { limits: {} });
-  copyRunning(project.path("data"), project.path("killed"));
-  await expect(run(editedFor(1), {}, "killed")).rejects.toMatchObject({ code: "ERR_DIVERGED" });
-  await run(reworded, {}, "killed");
-});
-
 test.each([
-  ["a snapshot", true, /the up of a conversion gives stored rows other values/],
-  ["the log", false, /diverges/],
-])("for a row that is not yet rewritten in %s", async (_, snapshotAtStop, problem) => {
-  const { run } = await storeWith(2_000);
-  const server = await run(original, { snapshotAtStop });
-  expect(server.status().isRewriting).toBe(true);
-  await server.stop();
-  await expect(run(editedFor(2_000))).rejects.toThrow(problem);
-
-  const continued = await run(reworded, { limits: {} });
-  await expect.poll(() => continued.status().isRewriting).toBeFalsy();
-  await continued.stop();
-  await run(editedFor(2_000));
+  ["a kill right after the upgrade", true],
+  ["a stop without a snapshot", false],
+])("for rows, after %s", async (_, isKilled) => {
+  const { project, run } = await storeWith(2_000);
+  const server = await run(original, { snapshotAtStop: false });
+  if (!isKilled) await server.stop();
+  copyRunning(project.path("data"), project.path("copy"));
+  const edited = await run(editedFor(2_000), {}, "copy");
+  expect([...(edited.inspect()?.rows("items") ?? [])].at(-1)).toMatchObject({ id: 2_000, cents: 200_000 });
 });
 
 test("for an old caller's command that was answered just before a kill", async () => {

@@ -15,7 +15,7 @@ commands: { Add: { args: { id: id } } }
 queries: { Get: { returns: { text: string } } }
 jobs: { Split: { args: { id: id, text: string } } }
 `;
-const edits = ["name: string?", "first: { type: string?, was: null }", "city: string", "city: string, zip: string?"];
+const edits = ["name: string?", "first: { type: string?, was: null }"];
 const declared = (line = "members") => ["commands:", `migrations: { split: ${line} }\ncommands:`];
 const ann = { id: 1, name: "Ann", places: [{ city: "Oslo" }] };
 const handlers = {
@@ -23,6 +23,8 @@ const handlers = {
   queries: { Get: (_: Untyped, { tables }: Untyped) => ({ text: tables.members.get(1).first ?? "nothing" }) },
   jobs: { Split: {} },
 };
+
+const withoutName = ({ name: _, ...row }: Untyped) => ({ ...row, first: undefined });
 
 type Upgrade = (split: unknown, options?: object) => Promise<Untyped>;
 
@@ -37,47 +39,57 @@ async function upgrader(line?: string, changes = edits): Promise<Upgrade> {
   };
 }
 
-test("the dry run refuses a step that would lose a value, and no other", async () => {
+test("an upgrade refuses a step that would lose a value, and no other", async () => {
   const upgrade = await upgrader();
   const misspelt = ({ name, ...row }: Untyped) => ({ ...row, firstname: name });
   await expect(upgrade(misspelt)).rejects.toThrow(
-    /migrations.split .*\[ 1 \] .*returns firstname, which a row of members/,
+    /migrations.split .*\[ 1 \] .*RowOfMembers.row.firstname is not a field/,
   );
-  await expect(upgrade((row: Untyped) => ({ ...row, city: "Oslo" }))).rejects.toThrow("returns city");
-  await expect(upgrade((row: Untyped) => ({ ...row, type: row.name }))).rejects.toThrow("returns type");
+  await expect(upgrade((row: Untyped) => ({ ...row, city: "Oslo" }))).rejects.toThrow("row.city is not a field");
+  await expect(upgrade((row: Untyped) => ({ ...row, type: row.name }))).rejects.toThrow("row.type is not a field");
   const nested = (row: Untyped) => ({ ...row, places: [{ city: "Oslo", zpi: "1" }] });
-  await expect(upgrade(nested)).rejects.toThrow("returns zpi, which a record in a row of members lacks");
+  await expect(upgrade(nested)).rejects.toThrow("row.places[].zpi is not a field");
   const putting = ({ id, name }: Untyped, { tables }: Untyped) => void tables.cards.put({ id, lable: name });
   await expect(upgrade(putting)).rejects.toThrow("RowOfCards.row.lable is not a field");
-  const idle = "returns nothing for a row whose name would be deleted";
+  await expect(upgrade((row: Untyped) => row)).rejects.toThrow("it gives no first");
+  const idle = "first would not be filled: return the new row";
   await expect(upgrade(() => {})).rejects.toThrow(idle);
-  await expect(upgrade((row: Untyped) => (row.id === 2 ? row : undefined))).rejects.toThrow(idle);
+  await expect(upgrade((row: Untyped) => (row.id === 1 ? { ...row, first: row.name } : undefined))).rejects.toThrow(
+    idle,
+  );
 
-  const spreading = (row: Untyped) => (row.name ? { ...row, first: row.name, unused: undefined } : undefined);
+  const spreading = (row: Untyped) => ({ ...row, first: row.name, unused: undefined });
   expect((await upgrade(spreading)).members.get(1).first).toBe("Ann");
   const copying = (row: Untyped, { tables }: Untyped) => {
     tables.cards.put({ id: row.id, label: row.name });
-    return row;
+    return withoutName(row);
   };
   expect((await upgrade(copying)).cards.get(1).label).toBe("Ann");
   expect((await upgrade(({ id }: Untyped, { tables }: Untyped) => tables.members.delete(id))).members.size).toBe(0);
   await upgrade((row: Untyped, { jobs }: Untyped) => {
     jobs.add({ type: "Split", id: row.id, text: row.name ?? "" });
-    return row;
+    return withoutName(row);
   });
   await expect(upgrade(misspelt, { acceptLoss: true })).rejects.toThrow("RowOfMembers.row.firstname is not a field");
-  expect((await upgrade(() => {}, { acceptLoss: true })).members.get(1).first).toBeUndefined();
+  await expect(upgrade(() => {}, { acceptLoss: true })).rejects.toThrow(idle);
+});
+
+test("a step gives a new field of a record too, in each item of a list", async () => {
+  const upgrade = await upgrader("members", ["city: string", "city: string, zip: string?"]);
+  await expect(upgrade((row: Untyped) => row)).rejects.toThrow("it gives no zip");
+  const zipped = (row: Untyped) => ({ ...row, places: row.places.map((place: object) => ({ ...place, zip: "1" })) });
+  expect((await upgrade(zipped)).members.get(1).places).toEqual([{ city: "Oslo", zip: "1" }]);
 });
 
 test("a step confirms each row that loses a value, whatever else it writes", async () => {
   const upgrade = await upgrader("members");
   const copy = ({ id, name }: Untyped, { tables }: Untyped) => void tables.cards.put({ id, label: name });
-  await expect(upgrade(copy)).rejects.toThrow(/\[ 1 \] .*returns nothing for a row whose name would be deleted/);
+  await expect(upgrade(copy)).rejects.toThrow(/\[ 1 \] .*first would not be filled/);
   await expect(upgrade({ down() {} })).rejects.toThrow("migrations.split has no up, so members would lose a field");
 
-  const confirmed = await upgrade((row: Untyped, context: Untyped) => copy(row, context) ?? row);
+  const confirmed = await upgrade((row: Untyped, context: Untyped) => copy(row, context) ?? withoutName(row));
   expect(confirmed.cards.get(1).label).toBe("Ann");
-  const put = (row: Untyped, { tables }: Untyped) => void (row.name && tables.members.put({ ...row, first: row.name }));
+  const put = (row: Untyped, { tables }: Untyped) => void tables.members.put({ ...row, first: row.name });
   expect((await upgrade(put)).members.get(1).first).toBe("Ann");
   const patch = ({ id, name }: Untyped, { tables }: Untyped) => tables.members.patch(id, { first: name });
   expect((await upgrade(patch)).members.get(1).first).toBe("Ann");
@@ -88,31 +100,28 @@ test("a step confirms each row that loses a value, whatever else it writes", asy
 test("that also holds if the value belongs in a field that exists, and a removal needs no up", async () => {
   const upgrade = await upgrader("members", ["name: string?, ", ""]);
   const forgetful = (row: Untyped) => void { ...row, places: [{ city: row.name }] };
-  await expect(upgrade(forgetful)).rejects.toThrow("returns nothing for a row whose name would be deleted");
+  await expect(upgrade(forgetful)).rejects.toThrow("its release removes data that it may have to move");
   expect((await upgrade({ down: (row: Untyped) => row })).members.size).toBe(2);
 });
 
 test("a step cannot lose its own change", async () => {
-  const upgrade = await upgrader("members", ["name: string?", "name: string?, first: string?"]);
+  const upgrade = await upgrader("{ table: members, fills: [] }", ["name: string?", "name: string?, first: string?"]);
   const assigning = (row: Untyped) => void Object.assign(row, { first: row.name });
   await expect(upgrade(assigning)).rejects.toThrow("changes its argument and returns nothing");
   const patch = ({ id, name }: Untyped, { tables }: Untyped) => tables.members.patch(id, { first: name });
-  const both = (row: Untyped, context: Untyped) => patch(row, context) && assigning(row);
-  await expect(upgrade(both)).rejects.toThrow("changes its argument and returns nothing");
   const copied = (row: Untyped, { tables }: Untyped) => tables.cards.put({ id: row.id }) ?? assigning(row);
-  const late = (row: Untyped, { tables }: Untyped) => tables.members.put(row) ?? assigning(row);
-  for (const step of [copied, late]) await expect(upgrade(step)).rejects.toThrow("changes its argument");
+  await expect(upgrade(copied)).rejects.toThrow("changes its argument");
   for (const changes of [{ first: "Ann" }, { name: null }, { places: [{ city: "Bergen" }] }]) {
     const outdated = (row: Untyped, { tables }: Untyped) =>
       tables.members.patch(row.id, changes) && { ...row, places: [] };
-    await expect(upgrade(outdated)).rejects.toThrow("writes its row, and then returns a row");
+    await expect(upgrade(outdated)).rejects.toThrow("writes its row, and then returns another");
   }
   const forgetful = (row: Untyped, context: Untyped) => patch(row, context) && row;
-  await expect(upgrade(forgetful)).rejects.toThrow("writes its row, and then returns a row");
+  await expect(upgrade(forgetful)).rejects.toThrow("writes its row, and then returns another");
   const foreign = ({ id }: Untyped, { tables }: Untyped) => tables.cards.put({ id }) ?? tables.cards.patch(id, {});
   await expect(upgrade(foreign)).rejects.toThrow("returns the result of cards.patch");
   const reviving = (row: Untyped, { tables }: Untyped) => tables.members.delete(row.id) && row;
-  await expect(upgrade(reviving)).rejects.toThrow("deletes its row, and then returns a row");
+  await expect(upgrade(reviving)).rejects.toThrow("its row, and then returns another");
 
   // The stored row has `name: undefined`, which the step's object lacks.
   const twice = ({ id, name }: Untyped, { tables }: Untyped) => {
@@ -148,13 +157,10 @@ test("a step that uses the rows of a removed table must return its row", async (
     await machine.upgrade(2);
     return machine.tables.members.get(2).label;
   }
-  const labelled = (row: Untyped, { tables }: Untyped) => {
-    const card = tables.cards.get(row.id);
-    return card ? { ...row, label: card.label } : row;
-  };
+  const labelled = (row: Untyped, { before }: Untyped) => ({ ...row, label: before.cards.get(row.id)?.label });
   const forgetful = (row: Untyped, context: Untyped) => void labelled(row, context);
   const cards = [{ id: 2, label: "gold" }];
-  await expect(upgrade(forgetful, cards)).rejects.toThrow("it uses cards, whose rows would be deleted");
+  await expect(upgrade(forgetful, cards)).rejects.toThrow("label would not be filled");
   // The values happen to change no row.
   expect(await upgrade(labelled, [{ id: 2 }])).toBeUndefined();
   expect(await upgrade(labelled, cards)).toBe("gold");
@@ -201,12 +207,12 @@ test("a conversion that has run is told to keep its name, and not to convert aga
   expect(await project.edit(", from: name, via: firstOf", "").run("check")).toMatchObject({ exitCode: 0 });
 });
 
-test("fills says that a new field replaces nothing, and the dry run holds the step to it", async () => {
-  const upgrade = await upgrader("{ table: members, fills: [] }");
-  expect((await upgrade((row: Untyped) => row)).members.size).toBe(2);
-  await expect(upgrade((row: Untyped) => ({ ...row, first: row.name }))).rejects.toThrow(
-    "fills the field first of members, but no migration of release 2 lists it in fills",
-  );
+test("with fills, a step gives only the fields that it lists, and the others get their fallbacks", async () => {
+  const added = ["name: string?", "name: string?, first: string?, rank: { type: int, fallback: 4 }"];
+  const upgrade = await upgrader("{ table: members, fills: [members.first] }", added);
+  await expect(upgrade((row: Untyped) => row)).rejects.toThrow("it gives no first");
+  const { members } = await upgrade((row: Untyped) => ({ ...row, first: row.name }));
+  expect(members.get(1)).toEqual({ ...ann, first: "Ann", rank: 4 });
 });
 
 test("a server refuses such an upgrade at its start", async () => {
@@ -216,7 +222,7 @@ test("a server refuses such an upgrade at its start", async () => {
   await post(`${deployment.url}/commands/Add`, { id: 1 });
   const split = ({ name, ...row }: Untyped) => ({ ...row, firstname: name });
   const deployed = deployment.deploy(second.service({ ...handlers, migrations: { split } }), { api: second.api });
-  await expect(deployed).rejects.toThrow(/migrations.split .*returns firstname/);
+  await expect(deployed).rejects.toThrow(/migrations.split .*firstname is not a field/);
 });
 
 test("a step that can never run is recognized by what it does, whatever its parameters are", async () => {

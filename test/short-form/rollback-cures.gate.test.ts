@@ -12,7 +12,7 @@ const newKey = (more = "") => [
   USERS,
   `accounts: { was: null, fields: { id: id, mail: string } }\nmigrations: { number: users${more} }`,
 ];
-const up = ({ mail }: Untyped, { id, tables }: Untyped) => void tables.accounts.put({ id, mail });
+const up = ({ mail, views }: Untyped, { tables }: Untyped) => void tables.accounts.put({ id: views, mail });
 
 async function rolledBack(build: Build, own: object): Promise<unknown> {
   const make = () => build.service({ commands: { Ping() {} }, ...own }, { upgrade: "manual" });
@@ -30,7 +30,7 @@ test("the rollback of a new key names its migration, and versionChanged has the 
     "migrations.number cannot be rolled back: write it as { up, down }",
   );
   const migrations = { number: { up, down() {} } };
-  await expect(rolledBack(second, { migrations })).rejects.toThrow("let versionChanged");
+  await expect(rolledBack(second, { migrations })).rejects.toThrow(/the row .* of accounts would be lost/);
 
   project.write(
     `import type { Context, Handlers } from "./generated-2/server.ts";
@@ -51,11 +51,13 @@ export const forEarlierHawser: Handlers["versionChanged"] = (_: number, { tables
 test("a second migration allows that rollback", async () => {
   const { second, notes } = await twoReleases(schema, ...newKey(", back: accounts"));
   expect(notes).not.toContain("rolled back");
-  const down = ({ id, mail }: Untyped, { tables }: Untyped) => {
-    tables.users.put({ mail, views: 7 });
-    tables.accounts.delete(id);
-  };
-  expect(await rolledBack(second, { migrations: { number: { up, down() {} }, back: { down } } })).toEqual(ann);
+  const back = { down: ({ id, mail }: Untyped, { tables }: Untyped) => void tables.users.put({ mail, views: id }) };
+  expect(await rolledBack(second, { migrations: { number: { up, down() {} }, back } })).toEqual(ann);
+  // Another upgrade would draw other ids, whereas clients may know the present ones.
+  const drawing = ({ mail }: Untyped, { id, tables }: Untyped) => void tables.accounts.put({ id, mail });
+  await expect(rolledBack(second, { migrations: { number: { up: drawing, down() {} }, back } })).rejects.toThrow(
+    "--accept-loss",
+  );
 });
 
 test("a required field that is removed needs dropped, or a down", async () => {
@@ -77,16 +79,14 @@ test("release asks for consent if no rollback is possible", async () => {
   expect((await project.edit(", views: int", "").run("release")).printed).toContain("A rollback FAILS");
 });
 
-test("a down must leave out a new field whose value may go", async () => {
+test("a new field may go if the upgrade computes it again", async () => {
   const added = [", views: int", ", views: int, note: string?", "commands:", "migrations: { note: users }\ncommands:"];
-  const rollBack = ({ second }: Untyped, note: string | undefined, down: (row: Untyped) => object) =>
-    rolledBack(second, { migrations: { note: { up: (row: object) => ({ ...row, note }), down } } });
-  const releases = await twoReleases(schema, ...added);
-  for (const down of [(row: object) => row, (row: object) => ({ ...row, views: 8 })]) {
-    await expect(rollBack(releases, "kept", down)).rejects.toThrow(
-      /it returns the row .*ann.* of users, whose note would be lost: leave out .*--accept-loss/,
-    );
-  }
-  expect(await rollBack(releases, "kept", ({ note: _, ...row }) => row)).toEqual(ann);
-  expect(await rollBack(releases, undefined, (row) => row)).toEqual(ann);
+  const { second } = await twoReleases(schema, ...added);
+  const rollBack = (down: (row: Untyped) => object) =>
+    rolledBack(second, { migrations: { note: { up: (row: Untyped) => ({ ...row, note: `${row.views}` }), down } } });
+  for (const down of [(row: object) => row, ({ note: _, ...row }: Untyped) => row])
+    expect(await rollBack(down)).toEqual(ann);
+  await expect(rollBack((row) => ({ ...row, views: 8 }))).rejects.toThrow(
+    /the row .*ann.* of users would have views: 8 in place of 7, note: '8' in place of '7'.*--accept-loss/,
+  );
 });

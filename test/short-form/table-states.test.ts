@@ -13,7 +13,7 @@ test("no handler takes the fallback of a replaced field for its value", async ()
   const refused = { refusal: { kind: "Migrating" } };
   await expect(session.submit({ type: "Do", kind: "rule" })).rejects.toMatchObject(refused);
   await expect(session.query({ type: "Price", kind: "" })).rejects.toMatchObject(refused);
-  await expect(machine.upgrade()).rejects.toThrow("changed.items reads cents");
+  await expect(machine.upgrade()).rejects.toThrow("changed.items could count a row twice");
 
   const deployment = new Deployment();
   await deployment.deploy(build.service(own), { api: build.api, user: () => undefined });

@@ -1,4 +1,4 @@
-/** Before a manual upgrade, no rule takes a table that is yet to be filled for an empty one. */
+/** A test can call new code before its upgrade, as servers of 0.5.0 did. No rule then takes a table that is yet to be filled for an empty one. */
 import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
@@ -101,51 +101,15 @@ test("fills is checked, and follows renames in the history", async () => {
   expect(project.read("schema.history.yaml")).toContain("fills: [ bans, orders.remark ]");
 });
 
-test.each([
-  ["a step", { migrations: { fill } }],
-  ["versionChanged", { migrations: { fill: { down() {} } }, versionChanged }],
-])("fills that omits what %s fills fails the dry run, and can be corrected", async (_, own) => {
-  const edits = [...additions, ...declared("{ table: users, fills: [] }")];
-  const { project, second } = await twoReleases(schema, ...edits);
-  await expect(outcomes(second, own)).rejects.toThrow("it fills bans, but no migration of release 2 lists it");
+test("fills that omits what a step fills can be corrected", async () => {
+  const { project } = await twoReleases(schema, ...additions, ...declared("{ table: users, fills: [] }"));
   expect(await project.edit("fills: []", "fills: [bans]").release()).toMatch(/keeps its number.*fill fills bans/s);
   expect(await project.run("check", "--released")).toMatchObject({ exitCode: 0 });
+  const own = { migrations: { fill } };
   expect(await outcomes(await project.build(), own)).toEqual(["Migrating", "Migrating", "answered"]);
 });
 
-test("a spread and a total of a pending field are refused", async () => {
-  const { first, second } = await twoReleases(
-    `service: log
-tables:
-  days: { row: Day, fields: { id: id } }
-  totals: { fields: { id: id, sum: int } }
-commands: { Add: { args: { id: id } } }
-queries: { List: { returns: { days: list<Day>, sum: int } } }`,
-    ...["fields: { id: id }", "fields: { id: id, week: { type: int, fallback: 0 } }", ...declared("days")],
-  );
-  const own = {
-    commands: { Add: ({ id }: Untyped, { tables }: Untyped) => void tables.days.put({ id }) },
-    queries: {
-      List: (_: Untyped, { tables }: Untyped) => ({
-        days: tables.days.range().map((day: object) => ({ ...day })),
-        sum: tables.totals.get(1)?.sum ?? 0,
-      }),
-    },
-  };
-  const days = ({ before, after }: Untyped, { tables }: Untyped) =>
-    after.week > 0 && tables.totals.put({ id: 1, sum: (tables.totals.get(1)?.sum ?? 0) + after.week - before.week });
-  const migrations = { fill: (day: Untyped) => ({ ...day, week: 7 }) };
-  const deployment = new Deployment();
-  await deployment.deploy(first.service(own), { api: first.api });
-  await post(`${deployment.url}/commands/Add`, { id: 1 });
-  await deployment.deploy(second.service({ ...own, changed: { days }, migrations }, { upgrade: "manual" }), {
-    api: second.api,
-  });
-  expect((await post(`${deployment.url}/queries/v1/List`, {})).status).toBe(503);
-  await expect(deployment.server.upgrade()).rejects.toThrow("changed.days reads week");
-});
-
-test("an old client gets rows with unfilled fields, although its answer also needs a conversion", async () => {
+test("an old client gets migrated rows, although its answer also needs a conversion", async () => {
   const project = await Project.released(`service: club
 tables:
   members: { row: Member, fields: { id: id } }
@@ -174,5 +138,5 @@ queries: { All: { returns: { members: list<Member>, fees: list<Fee> } } }
   await deployment.deploy(third.service({ ...handlers, migrations }, { upgrade: "manual" }), { api: third.api });
   const all = (release: number) => post(`${deployment.url}/queries/v${release}/All`, {});
   expect((await all(1)).body).toMatchObject({ members: [{ id: 1 }], fees: [{ id: 1, euros: 5 }] });
-  expect((await all(3)).body?.["members"]).toEqual([{ id: 1 }]);
+  expect((await all(3)).body?.["members"]).toEqual([{ id: 1, visits: 7 }]);
 });

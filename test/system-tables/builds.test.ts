@@ -1,10 +1,11 @@
 /** A new version is built beside the active one, and takes effect at one entry or not at all. */
-import { altered } from "../support/altered-engine.ts";
-import { servingOlder } from "../../verify/shared/batched-migrations.ts";
+
 import { cpSync } from "node:fs";
 import { connect } from "hawser/client";
 import { type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { servingOlder } from "../../verify/shared/batched-migrations.ts";
+import { altered } from "../support/altered-engine.ts";
 import { build, type Context, clubOf, count, mail, type Own, runner, schemaOf } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
 import { SharedLog } from "../support/shared-log.ts";
@@ -115,7 +116,9 @@ describe.each(["memory", "disk"] as const)("with the state in %s", (stateStorage
 
   test("a log that is held in format 5 refuses the build, and names the cure", async () => {
     const directory = await oldStore({ logFormatMax: 5 });
-    await expect(start(migration(), directory, { logFormatMax: 5 })).rejects.toThrow(/needs format 6.*LOG_FORMAT_MAX is 5: remove/);
+    await expect(start(migration(), directory, { logFormatMax: 5 })).rejects.toThrow(
+      /needs format 6.*LOG_FORMAT_MAX is 5: remove/,
+    );
     expect(stateOf((await start(migration(), directory)).server).people).toHaveLength(SIZE);
   });
 });
@@ -129,7 +132,11 @@ describe("in a cluster", () => {
       const own = migration((id) => onRow(memberId, id));
       const stateMachine = servingOlder(clubOf(second, own, { oldestVersion: 1 }));
       const notes = { post: async (note: Uint8Array) => void posted.set(memberId, note), read: async () => posted };
-      const place = { memberId, address: "tcp://127.0.0.1:0", engine: altered(log.member(memberId), { notes, async saveSnapshot() {} }) };
+      const place = {
+        memberId,
+        address: "tcp://127.0.0.1:0",
+        engine: altered(log.member(memberId), { notes, async saveSnapshot() {} }),
+      };
       const server = await startServer({ ...place, stateMachine, onReport() {} });
       onTestFinished(() => server.stop());
       return server;

@@ -2,13 +2,23 @@ import { cpSync } from "node:fs";
 import { connect } from "hawser/client";
 import { type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import type { Passes, ServiceOptions } from "hawser/service";
+import type { Passes } from "hawser/service";
 import { replay } from "hawser/testing";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { MIGRATOR, type Migrator } from "../../runtime/protocol/replicated/migrator.ts";
 import type { BuiltService } from "../support/build-service.ts";
-import { build, clubOf, count, mail, type Own, runner, schemaOf, type Types } from "../support/club.ts";
+import {
+  build,
+  type ClubOptions,
+  clubOf,
+  count,
+  mail,
+  type Own,
+  runner,
+  schemaOf,
+  type Types,
+} from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { until } from "../support/until.ts";
 
 // Tests system tables on a server with a disk: starts of other code, replays, and changes beside commands.
@@ -24,7 +34,7 @@ function newStore(copyOf?: string) {
   async function start(
     built: BuiltService<Types>,
     own: Own = {},
-    versions: ServiceOptions = {},
+    versions: ClubOptions = {},
     more: Partial<ServerOptions> = {},
   ) {
     const reports: ServerReport[] = [];
@@ -202,6 +212,7 @@ describe("a migration on a server", () => {
   const limits = { rowsRewrittenPerEntryMax: 10 };
 
   test("can be tried, keeps watches, and lets the old code start after the rollback", async () => {
+    serveOlderVersions();
     const start = newStore();
     const old = await start(first);
     await old.run(({ tables }) => users(0, 100).map(tables.users.put));
@@ -223,40 +234,7 @@ describe("a migration on a server", () => {
     expect(await (await atOnce(first)).rows("users")).toEqual(users(0, 100));
   });
 
-  test.each([
-    ["a new row with a key that is taken", { id: 200, mail: "m5" }, "it replaces the row [ 'm5' ] of people"],
-    ["a changed row that throws", { id: 7, mail: "bad" }, "the row [ 7 ] of users: Error: bad"],
-    ["a changed row that passes", { id: 7, mail: "m7b" }, undefined],
-  ])("meets %s that a command writes during the trial", async (_, late, text) => {
-    const strict: Passes<Types> = {
-      users(row, { tables }) {
-        if (row["mail"] === "bad") throw new Error("bad");
-        tables.people.put(row);
-      },
-    };
-    const start = newStore();
-    const old = await start(first);
-    await old.run(({ tables }) => users(0, 20).map(tables.users.put));
-    await old.stop();
-    const { server, stateMachine, run, rows } = await start(
-      second,
-      { migrations: { 2: { up: strict } } },
-      { oldestVersion: 1 },
-    );
-    const migrator: Migrator = Reflect.get(stateMachine, MIGRATOR);
-    const startDryRun = migrator.startDryRun.bind(migrator);
-    migrator.startDryRun = async (change) => {
-      const trial = await startDryRun(change);
-      // The second row takes the new key that the first has given up.
-      await run(({ tables }) => [late, { id: 3, mail: "m3b" }, { id: 100, mail: "m3" }].map(tables.users.put));
-      return trial;
-    };
-    if (text === undefined) await server.upgrade();
-    else await expect(server.upgrade()).rejects.toMatchObject(refused(text));
-    expect([server.status().version, rows("people").length]).toEqual(text === undefined ? [2, 21] : [1, 0]);
-  });
-
-  test("that stops is reported by upgrade, refuses code without it, and ends with fixed code", async () => {
+  test("that 0.5.0 has begun and that stalls is reported by upgrade, refuses code without it, and ends with fixed code", async () => {
     const start = newStore();
     const old = await start(first);
     await old.run(({ tables }) => users(0, 30).map(tables.users.put));
@@ -265,7 +243,6 @@ describe("a migration on a server", () => {
     const flawed: Passes<Types> = {
       users(row, context) {
         if (row["id"] === 0) index = context.index;
-        // The trial has all rows in one entry.
         if (context.index > index + 1) throw new Error("a flaw");
         context.tables.people.put(row);
       },
@@ -273,7 +250,7 @@ describe("a migration on a server", () => {
     const { server, stop } = await start(
       second,
       { migrations: { 2: { up: flawed } } },
-      { oldestVersion: 1 },
+      { oldestVersion: 1, hasBatches: true },
       { limits },
     );
     await expect(server.upgrade()).rejects.toMatchObject(

@@ -64,7 +64,7 @@ function* differences(present: StoredTable, again: StoredTable, view: (row: Row)
     const row = view(present.decode(text));
     if (other === undefined) return note(row, () => "would be lost");
     const changed = view(again.decode(other));
-    const names = Object.keys({ ...row, ...changed }).filter((name) => !isSameValue(row[name], changed[name]));
+    const names = Object.keys({ ...row, ...changed }).filter((name) => !isSame(row[name], changed[name]));
     const describe = (name: string) => `${name}: ${shown(changed[name])} in place of ${shown(row[name])}`;
     if (names.length > 0) note(row, () => `would have ${names.map(describe).join(", ")}`);
   });
@@ -75,6 +75,18 @@ function* differences(present: StoredTable, again: StoredTable, view: (row: Row)
   }
   if (count === 0) return [];
   return [examples.join("; ") + (count > EXAMPLES_MAX ? ` (and ${count - EXAMPLES_MAX} more)` : "")];
+}
+
+/** A decoded record has its absent fields as `undefined`, whereas a fallback leaves them out. */
+function isSame(one: unknown, other: unknown): boolean {
+  return isSameValue(one, other) || isSameValue(withoutAbsent(one), withoutAbsent(other));
+}
+
+function withoutAbsent(value: unknown): unknown {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
+  if (Array.isArray(value)) return value.map(withoutAbsent);
+  const present = Object.entries(value).filter(([, part]) => part !== undefined);
+  return Object.fromEntries(present.map(([name, part]) => [name, withoutAbsent(part)]));
 }
 
 const EXAMPLES_MAX = 3;

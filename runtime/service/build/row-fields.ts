@@ -39,6 +39,13 @@ export class RowFields {
     return fields.filter((field) => isNew(field) && existsIn(to, field.versions ?? {}) && !this.#converted.has(field));
   }
 
+  /** The names of the new fields at the top of a row that `fills` leaves out. */
+  unlisted(from: number, to: number, fills: readonly string[] | undefined): readonly string[] {
+    const listed = this.added(from, to, fills);
+    const isUnlisted = (field: JsonField) => this.#topFields.includes(field) && !listed.includes(field);
+    return this.added(from, to).flatMap((field) => (isUnlisted(field) ? [field.name] : []));
+  }
+
   /** Returns a function that removes from a decoded row the fields of other versions, which have only fallbacks. */
   viewIn(version: number): (row: Row) => Row {
     const belongs = (field: JsonField) => existsIn(version, field.versions ?? {}) || this.#converted.has(field);

@@ -90,9 +90,8 @@ export class ServiceBuild implements StateBuild {
     space.watch(draft);
     const findings = new Findings();
     if (to > from && !checks.acceptsLoss) yield* checkRounding(present, code.schemaVersionOf(to), findings);
-    if (!findings.isEmpty) return findings.texts;
     yield* tables.run();
-    const problems = [...(yield* this.#rowProblems(tables, checks)), ...(yield* this.#messageProblems(tables, checks))];
+    const problems = [...findings.texts, ...(yield* this.#rowProblems(tables, checks)), ...(yield* this.#messageProblems(tables, checks))];
     if (triesUpgrade)
       problems.push(...(yield* lossesOf({ code, present, draft, from, to }, trialContext(), space.watch)));
     if (problems.length === 0) yield* tables.complete();

@@ -39,6 +39,8 @@ export class StepRun {
   readonly #step: BuildStep;
   readonly #oldView: (row: Row) => Row;
   readonly #missingIn: (row: Row) => string | undefined;
+  /** The new fields that keep their fallbacks unless the step gives them. */
+  readonly #unlisted: readonly string[];
   /** Why the step must say what becomes of each row. */
   readonly #duty: string | undefined;
 
@@ -56,6 +58,7 @@ export class StepRun {
     this.#stage = stage;
     this.#step = step;
     this.#oldView = fields.viewIn(stage.from);
+    this.#unlisted = isBound ? fields.unlisted(stage.from, stage.to, step.fills) : [];
     this.#missingIn = fields.missingOf(wanted);
     if (wanted[0] !== undefined) this.#duty = `${wanted[0].name} would not be filled`;
     else if (isBound && removesData(definition, stage))
@@ -147,7 +150,7 @@ export class StepRun {
       // An arrow function without braces returns that result.
       if (guard.foreign?.row === result)
         throw new Error(`it returns the result of ${guard.foreign.table.definition.name}.patch: return its own row`);
-      database.put(table, this.#withNewValues(result as Row));
+      database.put(table, this.#withNewValues(this.#withFallbacks(result as Row, own)));
       if (isSettled && table.rows.get(own.key) !== left)
         throw new Error(`it ${isWritten ? "writes" : "deletes"} its row, and then returns another: ${ONLY_ONE}`);
     } else if (!isSettled && (isKept || !guard.hasPut)) this.#keep(own, argument, isKept);
@@ -172,6 +175,12 @@ export class StepRun {
     const row = rewrittenRow(this.table, this.table.decodeStored(own.text), this.#stage.to);
     database.put(this.table, this.#withNewValues(row));
     if (!replacesValues) database.changeCount = changeCount;
+  }
+
+  #withFallbacks(row: Row, { stored }: OwnRow): Row {
+    if (this.#unlisted.length === 0) return row;
+    const fallbacks = rowIn(stored.message);
+    return { ...row, ...Object.fromEntries(this.#unlisted.map((name) => [name, row[name] ?? fallbacks[name]])) };
   }
 
   #withNewValues(row: Row): Row {

@@ -1,9 +1,11 @@
 /** Which state `hawser rows --sqlite` writes, and what happens to the file that it replaces. */
+
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { startAdminEndpoint } from "hawser/admin";
 import type { ServerOptions } from "hawser/server";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
+import { withBatchedMigrations } from "../../../verify/shared/batched-migrations.ts";
 import { operatorToken } from "../../support/operator-stage.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 import { Project, type Untyped } from "../../support/short-project.ts";
@@ -19,7 +21,8 @@ async function serve(
   stateStorage: ServerOptions["stateStorage"] = "memory",
 ) {
   const build = await project.build();
-  const stateMachine = build.service(handlers, { upgrade: "manual" });
+  // Only 0.5.0 could leave a table half migrated or half converted.
+  const stateMachine = withBatchedMigrations(build.service(handlers, { upgrade: "manual" }));
   const { server, connect, reports } = await startShelf(build, project.path("data"), { stateMachine, stateStorage });
   const admin = await startAdminEndpoint({ server, operatorToken });
   onTestFinished(() => admin.stop());
@@ -83,10 +86,9 @@ test("the file has the active release, and no table whose rows wait for the serv
   project.edit("balance: int", "owed: { type: string, from: balance, via: toText }");
   project.edit("commands:", "migrations: { check: payments }\ncommands:");
   await project.release();
-  let callsLeft = 2;
+  let isStalled = true;
   const check = (payment: object) => {
-    // The dry run passes both rows, and the real migration then stalls.
-    if (--callsLeft < 0) throw new Error("not now");
+    if (isStalled) throw new Error("not now");
     return payment;
   };
   const handlers: Untyped = {
@@ -104,7 +106,7 @@ test("the file has the active release, and no table whose rows wait for the serv
   expect(await refused(next.url, next.path, "payments")).toContain("a migration is changing payments");
   expect(await refused(next.url, next.path, "accounts")).toContain("accounts has rows of release 1 that wait");
   await exported(next.url, next.path, "branches");
-  callsLeft = Number.POSITIVE_INFINITY;
+  isStalled = false;
   await runHawser(["timers", next.url, "--retry", "--failed"]);
   await expect.poll(() => next.server.status().isRewriting).toBeFalsy();
   await exported(next.url, next.path);
