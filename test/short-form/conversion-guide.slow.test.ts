@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
 import { Project } from "../support/short-project.ts";
 
-const guide = readFileSync(join(import.meta.dirname, "../../docs/services/new-versions.md"), "utf8");
+const guide = readFileSync(join(import.meta.dirname, "../../docs/operating/releases.md"), "utf8");
 const [schema = "", functions = ""] = [...guide.matchAll(/```(?:yaml|js)\n(.*?)```/gs)].map(([, text]) => text);
 
 const FIRST = `service: market

@@ -17,8 +17,8 @@ async function started(conversions: object = {}, upgrade?: "manual", euros = ord
 }
 
 test("the program of the guide", async () => {
-  const guide = readFileSync(join(import.meta.dirname, "../../docs/services/testing-releases.md"), "utf8");
-  const [, program] = /## Conversions.*?```js(.*?)```/s.exec(guide) ?? [];
+  const guide = readFileSync(join(import.meta.dirname, "../../docs/reference/upgrades.md"), "utf8");
+  const [, program] = /## Old callers.*?```js(.*?)```/s.exec(guide) ?? [];
   expect(program).toContain("assert");
   const { service, clientCodec } = (await shopBuild(2)) as Untyped;
   const scope = { assert, testService, testSession, clientCodec, shop: () => service(shopHandlers(2)) };
