@@ -79,10 +79,10 @@ test("the reference's new key moves the rows, and back if the loss of the ids is
 });
 
 test("the migration of the totals counts each existing order once", async () => {
-  const [schema = "", program = "", declaration = "", handlers = ""] = blocksOf("services/totals.md", "Totals");
+  const [schema = "", program = "", handlers = ""] = blocksOf("services/totals.md", "Totals");
   const project = await Project.released(schema.replace(/^ {2}totals:.*\n/m, ""));
   const withMigration = program.replace("service({", `service({ ${handlers}`);
-  const { sales } = await releaseWith(project, schema + declaration, withMigration);
+  const { sales } = await releaseWith(project, `${schema}migrations: { sumOrders: orders }\n`, withMigration);
   const orders = [5, 7].map((cents, at) => ({ id: at + 1, shop: "a", cents }));
   const machine: Untyped = await testService(sales, { version: 1, rows: { orders } } as Untyped);
   expect(machine.tables.totals.range()).toEqual([{ shop: "a", count: 2, cents: 12 }]);
