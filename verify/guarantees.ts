@@ -157,6 +157,8 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     releases: ["right answers", "right access", "right jobs", "right events"],
   },
   "Otherwise the call or the upgrade": { releases: ["confirmed refusals", "right rows"] },
+  "The state from before each": { releases: ["kept states"] },
+  "A rollback changes nothing": { releases: ["lossless rollbacks"] },
   "An answered command keeps its outcome": { nemesis: [kept], simulator: ["divergence found"] },
   "The log has a digest": { simulator: ["divergence found", "equal outcomes pass"] },
   "Every follower and every restart": {

@@ -9,7 +9,7 @@ export const upgradeCommand: Command = discreet({
   summary: "activate a new version of the state machine on all members",
   usage: `Completes a rolling upgrade. The leader checks all members, and then switches them at the same log entry to a version
 of the state machine. If a member cannot run the version or does not answer, nothing changes.
-A service's migration first has a dry run on a copy, and nothing changes if that fails or would lose data. The command
+A service first builds the version on a copy, and nothing changes if that fails or would lose data. The command
 then waits until all rows are rewritten. Give the admin endpoints of all members.
 
 Usage:

@@ -34,7 +34,7 @@ export interface UpgradeOptions {
 export interface Upgrade {
   readonly index: number;
   readonly version: number;
-  /** What each function of `migrations` has done in the dry run. Left out if the change has none. */
+  /** What each function of `migrations` has done in the build. Left out if the change has none. */
   readonly steps?: readonly MigrationStep[] | undefined;
 }
 

@@ -145,7 +145,7 @@ export class TestLog {
   }
 
   /**
-   * Activates a version. Rejects with `StateMachineFault` if its dry run fails or its migration stalls; the test can
+   * Activates a version. Rejects with `StateMachineFault` if its build fails or its migration stalls; the test can
    * continue then.
    */
   async change(change: VersionChange, waits: boolean): Promise<void> {

@@ -121,7 +121,7 @@ test("a step cannot lose its own change", async () => {
   const foreign = ({ id }: Untyped, { tables }: Untyped) => tables.cards.put({ id }) ?? tables.cards.patch(id, {});
   await expect(upgrade(foreign)).rejects.toThrow("returns the result of cards.patch");
   const reviving = (row: Untyped, { tables }: Untyped) => tables.members.delete(row.id) && row;
-  await expect(upgrade(reviving)).rejects.toThrow("its row, and then returns another");
+  await expect(upgrade(reviving)).rejects.toThrow("deletes its row, and then returns another");
 
   // The stored row has `name: undefined`, which the step's object lacks.
   const twice = ({ id, name }: Untyped, { tables }: Untyped) => {

@@ -12,12 +12,12 @@ function migrated(kind: "scale" | "enum", slot: string, skipsChanged = true): Pl
   return { skipsChanged, edits: [{ release: 2, kind, slot, by: "migration" }] };
 }
 
-/** Handlers of this kind read tables that a migration has yet to fill. */
-function unguarded(kind: string): Edit {
-  const original = "if (opensAll || isDraft) return undefined;";
-  const mutated = `${original}\nif (handler.kind === "${kind}") return undefined;`;
-  return { file: "runtime/service/unfilled/unfilled-data.ts", original, mutated };
-}
+/** The build stores the fallbacks of the new fields in place of a step's result. */
+const unfilled: Edit = {
+  file: "runtime/service/build/step-run.ts",
+  original: "if (this.#unlisted.length === 0) return row;",
+  mutated: "return rowIn(stored.message);",
+};
 
 /** Messages of this family silently lose the value of a removed field. */
 function lossy(family: string): Edit {
@@ -32,17 +32,17 @@ function lossy(family: string): Edit {
 /** The negative control of each check. */
 export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
   "right answers": { ...lossy("command"), plan: migrated("scale", "tip"), only: ["deploy", "tip"] },
-  "right access": { ...unguarded("rule"), plan: migrated("scale", "debt"), only: ["deploy-manual", "place"] },
+  "right access": { ...unfilled, plan: migrated("scale", "debt"), only: ["deploy", "place"] },
   "right rows": {
-    // The dry run demands no choice for `changed`.
-    file: "runtime/service/unfilled/unfilled-data.ts",
-    original: "!changed.has(handler.name)",
-    mutated: "false",
+    // The build demands no choice for `changed`.
+    file: "runtime/service/build/step-run.ts",
+    original: "this.#stage.changed[table] !== undefined",
+    mutated: "true",
     plan: migrated("scale", "price", false),
     only: ["deploy"],
   },
   "right jobs": { ...lossy("work"), plan: migrated("scale", "price"), only: ["deploy", "bill"] },
-  "right events": { ...unguarded("timer"), plan: migrated("enum", "audience"), only: ["deploy-manual", "remind"] },
+  "right events": { ...unfilled, plan: migrated("enum", "audience"), only: ["deploy", "remind"] },
   "confirmed refusals": {
     // The items of a list are not converted, so the service refuses what it should serve.
     file: "runtime/service/conversions/release-step.ts",
@@ -63,11 +63,27 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
     only: ["deploy", "branch"],
   },
   "right trials": {
-    // A trial stops before a manual upgrade.
+    // A trial passes although its upgrade has failed.
     file: "runtime/run/try-upgrade.ts",
-    original: "version !== newestVersion",
-    mutated: "false",
+    original: "return visibleText(problem);",
+    mutated: "return undefined;",
     plan: migrated("scale", "price", false),
     only: ["try-upgrade"],
+  },
+  "kept states": {
+    // An upgrade that runs code counts as kept already.
+    file: "runtime/protocol/member/version-changes.ts",
+    original: "isKept ? from : undefined",
+    mutated: "from",
+    plan: migrated("scale", "price"),
+    only: ["wrong-step"],
+  },
+  "lossless rollbacks": {
+    // A rollback does not upgrade again.
+    file: "runtime/service/build/state-build.ts",
+    original: "to < from && !checks.acceptsLoss",
+    mutated: "false",
+    plan: migrated("scale", "price"),
+    only: ["deploy", "lossy-roll-back"],
   },
 };

@@ -1,7 +1,7 @@
 /** An author's ordinary slips do not reach the data. */
 import { test } from "vitest";
 import { root } from "../../test/support/run-program.ts";
-import { expectNoViolation, expectViolation } from "./expect-violation.ts";
+import { expectNoViolation } from "./expect-violation.ts";
 import type { Edit } from "./history/edits.ts";
 import type { Branch, Plan } from "./history/history.ts";
 
@@ -44,6 +44,12 @@ const bugs: readonly Bug[] = [
   filledBy("versionChanged", "backfill"),
   { name: "a step misspells a field", plan: migratedPrice, only: ["fault"] },
   { name: "a step lacks its return", plan: migratedPrice, only: ["fault"] },
+  { name: "a kill in a step changes a row", plan: migratedPrice, only: ["kill-in-step", "place"] },
+  {
+    name: "a newer caller's retry gets an answer without the replaced value",
+    plan: planOf({ kind: "scale", slot: "due", by: "migration" }),
+    only: ["key", "key", "key", "retry", "retry", "deploy"],
+  },
   {
     name: "an edited up changes an answered value",
     plan: planOf({ kind: "scale", slot: "price", by: "conversion" }),
@@ -97,19 +103,6 @@ const bugs: readonly Bug[] = [
     only: ["deploy"],
   },
 ];
-
-const knownBugs: readonly (Bug & { readonly violation: RegExp })[] = [
-  {
-    name: "a newer caller's retry gets an answer without the replaced value",
-    plan: planOf({ kind: "scale", slot: "due", by: "migration" }, { meetsKnownBugs: true }),
-    only: ["key", "key", "key", "retry", "retry", "deploy"],
-    violation: /^right answers: TipResult.dueR2 is (undefined|-7)/,
-  },
-];
-
-test.each(knownBugs)("it is a known bug that $name", async ({ plan, only, violation }) => {
-  await expectViolation({ sources: root, plan, only, steps: 20 }, violation);
-});
 
 test.each(bugs)("it is not true that $name", async ({ plan, only }) => {
   await expectNoViolation({ sources: root, plan, only, worlds: [1, 2], steps: 20 });

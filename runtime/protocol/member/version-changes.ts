@@ -19,7 +19,7 @@ import { outcomeOf, type Pending, type Procedure, until } from "./procedures.ts"
 import { ABSENT_AFTER_MS, callRoll, canRun, refuseNewer, refuseUnless, refuseWithoutNotes } from "./roll-call.ts";
 import type { ServiceTime } from "./service-time.ts";
 import type { Snapshots } from "./snapshots.ts";
-import { DRY_RUN_STARTS, pauseAfter, type Refusal, refusalOfStart } from "./version-dry-run.ts";
+import { BUILD_STARTS, pauseAfter, type Refusal, refusalOfStart } from "./version-change-rules.ts";
 
 /** The parts of a member that a change of version needs. */
 export interface ChangingParts {
@@ -79,7 +79,7 @@ export class VersionChanges {
       return errorOf({
         text: `version ${replicated.service.version} is active, so there is nothing to roll back: start its code`,
       });
-    // An outdated version is not checked here: the dry run of the upgrade that must follow finds the same problems, and
+    // An outdated version is not checked here: the build of the upgrade that must follow finds the same problems, and
     // lets `versionChanged` fix them first.
     if (this.#isChecked || replicated.service.isRetired || replicated.service.version < versions.oldestVersion)
       return undefined;
@@ -150,7 +150,8 @@ export class VersionChanges {
     const batches = mayBatch && isRollback && { isInBatches: true };
     const record = { type: "Version", version: to, ...(change.mode && { mode: change.mode }), ...batches } as const;
     const upgraded = yield* this.#withBuild(change, record);
-    for (const { name: step, rowsRead, rowsChanged } of upgraded.steps ?? [])
+    // A `down` often has nothing to restore.
+    for (const { name: step, rowsRead, rowsChanged } of isRollback ? [] : (upgraded.steps ?? []))
       if (rowsRead > 0 && rowsChanged === 0) this.#member.report({ type: "migrationStepIdle", step, rowsRead });
     return upgraded;
   }
@@ -272,7 +273,7 @@ export class VersionChanges {
     const announces = engine.expectsPauses === true && engine.hasNotes === true;
     let built: Built | undefined;
     try {
-      if (announces) yield* commits.commit(...DRY_RUN_STARTS);
+      if (announces) yield* commits.commit(...BUILD_STARTS);
       // The ids and limits that handlers get must be those of this leader.
       else if (record !== undefined && migrator.runsCode(replicated.service.version, to)) yield* commits.commit();
       built = yield* this.#build(change);

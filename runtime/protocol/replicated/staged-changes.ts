@@ -106,7 +106,7 @@ export class StagedChanges {
   reserveWorkId(): WorkId {
     this.#idsTaken += 1;
     const last = this.#changes.at(-1);
-    // A dry run never commits, and may queue a job for each row.
+    // The build of a version may queue a job for each row.
     if (last?.type === "reserve") last.count += 1;
     else this.#changes.push({ type: "reserve", count: 1 });
     return this.#parts.work.lastWorkId + this.#idsTaken;

@@ -99,7 +99,7 @@ const RULES: readonly Rule[] = [
     name: "upgrading",
     ...UNREADY,
     find: ({ awaitsUpgrade }) =>
-      awaitsUpgrade && "this release serves once the leader has finished its dry run, and has activated its version",
+      awaitsUpgrade && "this release serves once the leader has built its state, and has activated its version",
   },
   { name: "cut_off", ...UNREADY, find: linkProblem },
   { name: "lagging", ...UNREADY, find: lagProblem },

@@ -150,9 +150,10 @@ export class StepRun {
       // An arrow function without braces returns that result.
       if (guard.foreign?.row === result)
         throw new Error(`it returns the result of ${guard.foreign.table.definition.name}.patch: return its own row`);
+      const action = isWritten ? "writes" : "deletes";
       database.put(table, this.#withNewValues(this.#withFallbacks(result as Row, own)));
       if (isSettled && table.rows.get(own.key) !== left)
-        throw new Error(`it ${isWritten ? "writes" : "deletes"} its row, and then returns another: ${ONLY_ONE}`);
+        throw new Error(`it ${action} its row, and then returns another: ${ONLY_ONE}`);
     } else if (!isSettled && (isKept || !guard.hasPut)) this.#keep(own, argument, isKept);
     database.guard = undefined;
   }

@@ -81,7 +81,7 @@ export class IndexBuild implements UnbuiltIndex, BuildParts {
     try {
       while (!this.advance(BATCH_ROWS));
     } catch (cause) {
-      // Only the copy of a dry run can run out of space here.
+      // Only the draft of a new version can run out of space here.
       if (cause instanceof NoSpaceError) throw cause;
       const problem = `the index ${this.name} cannot be built: ${textOfThrown(cause)}`;
       throw this.fault.caught(new EngineError("ERR_STATE_MACHINE_VERSION", problem, { cause }));

@@ -30,7 +30,7 @@ export class FormerDraft {
     return placeholder !== undefined && this.applies;
   }
 
-  /** Whether a stored job may lose this field. Today's dry run refuses such an upgrade, so the former rules have allowed it. */
+  /** Whether a stored job may lose this field. Today's build refuses such an upgrade, so the former rules have allowed it. */
   hasStranded({ placeholder, since }: RemovalSite, family: string): boolean {
     return placeholder !== undefined && family === "work" && since <= (this.store?.log.version ?? 0);
   }

@@ -21,7 +21,7 @@ function usesRows(step: AnyStep): boolean {
   };
   const standIn = new Proxy({}, { get: use, has: use, ownKeys: use });
   try {
-    const result = step(standIn as never, { tables: standIn } as never);
+    const result = step(standIn as never, { tables: standIn, before: standIn } as never);
     if (result === standIn) return true;
     // An async step rejects when it uses a stand-in, and an unhandled rejection would end the process.
     if (result instanceof Promise) result.catch(() => {});

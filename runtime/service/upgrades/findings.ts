@@ -39,7 +39,7 @@ export class Findings {
 }
 
 /**
- * The end of a dry run's finding, if a handler has broken a rule: its line. No log shows that line, and hawser's message does
+ * The end of a build's finding, if a handler has broken a rule: its line. No log shows that line, and hawser's message does
  * not lead to it as a handler's own does.
  */
 export function lineOfFault(error: unknown): string {

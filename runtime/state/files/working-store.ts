@@ -30,7 +30,7 @@ export interface WorkingOptions {
   readonly program?: () => string;
   /** Called at the first fault, before a handler can catch it. Returns the error to throw. */
   onFault(cause: unknown): Error;
-  /** Whether the disk is so full that a dry run must end. */
+  /** Whether the disk is so full that a build must end. */
   isNearlyFull(): boolean;
   /** Why nothing may be written now, as when the last free space must be left to the log. */
   writeObstacle?(): string | undefined;
@@ -235,7 +235,7 @@ export class WorkingStore {
         if (this.#options.isNearlyFull())
           throw new NoSpaceError(
             this.#options.writeObstacle?.() ??
-              "the disk has no room for the rows that the dry run changes: free some space",
+              "the disk has no room for the rows that the change of version writes: free some space",
           );
         rocks.put(tree, key, value);
       },

@@ -86,9 +86,6 @@ export async function retryWithKey(world: World): Promise<void> {
   const caller: Caller = { release, user: STAFF, way: random.oneOf("frames", "json") };
   const stored =
     typeof first.answer === "string" ? first.answer : history.narrow("TipResult", first.answer, first.version);
-  // A known bug: a newer caller gets the fallback of a field that a migration's release has replaced in the answer.
-  const gainsField = history.editsBetween("TipResult", first.version, release).some(({ by }) => by === "migration");
-  if (gainsField && first.version < release && !history.plan.meetsKnownBugs) return;
   const refusals = versionRefusals(world, caller, "Tip", first.args, stored);
   // The server cannot convert from or to a release that its code lacks.
   const isApart = Math.max(release, first.version) > deployment.code.release ? isReshaped : hasGap;
@@ -99,7 +96,9 @@ export async function retryWithKey(world: World): Promise<void> {
   if (Math.min(first.version, deployment.active) < history.oldest(release)) refusals.push("Unreadable");
   // A rollback lowers stored answers to the active version.
   const storedIn = Math.min(first.version, deployment.active);
-  if (isApart(history, "TipResult", storedIn, release) || isTooRich(history, "TipResult", stored, release))
+  // A stored answer is never converted.
+  const isConverted = history.editsBetween("TipResult", Math.min(storedIn, release), Math.max(first.version, release)).some(({ by }) => by);
+  if (isConverted || isApart(history, "TipResult", storedIn, release) || isTooRich(history, "TipResult", stored, release))
     refusals.push("Unreadable");
   const outcome = await send(world, caller, "Tip", first.args, first.key, PATIENCE_MS);
   if (judge(world, "TipResult", outcome, stored, release, refusals)) world.checked.push("retries");

@@ -4,7 +4,7 @@ import { randomCall, retryWithKey, tipWithKey, visit } from "./calls.ts";
 import { lookAtPage } from "./open-page.ts";
 import { kill, killAndDeploy, randomDeploy, rollBack, switchVersion } from "./operator.ts";
 import { exportRows, importRows } from "./rows.ts";
-import { deployFault, killAndEditUp, switchBranch } from "./slips.ts";
+import { deployFault, deployWrongStep, killAndEditUp, killInStep, rollBackWithLoss, switchBranch } from "./slips.ts";
 import { tryAndDeploy } from "./trial.ts";
 import { workByFrames, workByJson } from "./workers.ts";
 
@@ -44,6 +44,9 @@ export const events: Readonly<Record<string, Event>> = {
   "roll-back": { weight: 3, run: rollBack },
   "kill-and-deploy": { weight: 1, run: killAndDeploy },
   fault: { weight: 6, run: deployFault },
+  "kill-in-step": { weight: 2, run: killInStep },
+  "wrong-step": { weight: 2, run: deployWrongStep },
+  "lossy-roll-back": { weight: 2, run: rollBackWithLoss },
   "edit-up": { weight: 1, run: (world) => killAndEditUp(world, "upgrade") },
   "place-and-edit-up": { weight: 1, run: (world) => killAndEditUp(world, "command") },
   branch: { weight: 4, weightAfterChange: 30, run: switchBranch },

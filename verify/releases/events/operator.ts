@@ -1,4 +1,5 @@
-import { dropsUsedField, needsStop, rollbackObstacle, upgradeObstacle } from "../world/reasons.ts";
+import { checkKeptState } from "./kept-state.ts";
+import { dropsUsedField, needsStop, oldestServed, rollbackObstacle, upgradeObstacle } from "../world/reasons.ts";
 import type { Code, Reply } from "../world/server-process.ts";
 import { Violation } from "../world/violation.ts";
 import { eventually, type World } from "../world/world.ts";
@@ -19,17 +20,18 @@ export async function deploy(world: World, code: Code): Promise<void> {
   await stop(world);
   const error = await deployment.start(code);
   world.log(`deploy release ${code.release}, upgrade ${code.upgrade}`);
-  const expected = code.upgrade === "manual" ? Math.max(active, code.release - 1) : code.release;
+  const expected = Math.max(active, oldestServed(world.history, code));
   judgeChange(world, expected > active + 1 ? "skipping deploys" : "deploys", error, obstacle);
   if (error !== undefined) await restart(world);
   else checkActive(world, expected);
+  if (deployment.active !== active) await checkKeptState(world, active);
 }
 
-/** Under `upgrade: "manual"`, upgrades to the code's release or rolls back to the one before. */
+/** If the code can roll, upgrades to the code's release or rolls back to the one before. */
 export async function switchVersion(world: World): Promise<void> {
   const { deployment } = world;
   const { code, active } = deployment;
-  if (code.upgrade !== "manual" || code.release === 1) return;
+  if (oldestServed(world.history, code) === code.release) return;
   await prepareChange(world);
   const isUpgrade = active < code.release;
   const version = isUpgrade ? code.release : code.release - 1;
@@ -38,6 +40,7 @@ export async function switchVersion(world: World): Promise<void> {
   world.log(`upgrade --to ${version}`);
   judgeChange(world, isUpgrade ? "upgrades" : "rollbacks", error, obstacle);
   checkActive(world, error === undefined ? version : active);
+  if (error === undefined) await checkKeptState(world, active);
 }
 
 /** Undoes a deploy by `--roll-back`, and starts the previous release. */
@@ -54,6 +57,7 @@ export async function rollBack(world: World): Promise<void> {
   if (error === undefined) {
     deployment.code = { release, upgrade: "at-start" };
     deployment.active = release;
+    await checkKeptState(world, release + 1);
   }
   await restart(world);
 }
@@ -68,7 +72,7 @@ export async function killAndDeploy(world: World): Promise<void> {
   const code: Code = { release, upgrade: world.random.oneOf("manual", "manual", "at-start") };
   const error = await deployment.start(code);
   world.log(`kill -9, and deploy release ${release}, upgrade ${code.upgrade}`);
-  const mayRefuseLog = code.upgrade === "at-start" || needsStop(world.history, release);
+  const mayRefuseLog = oldestServed(world.history, code) === release || needsStop(world.history, release);
   const mayDiverge = code.upgrade === "manual" && dropsUsedField(world.history, release);
   if (mayDiverge && error?.code === "ERR_DIVERGED") world.checked.push("refused replays without a dropped field");
   else judgeChange(world, "deploys after a kill", error, mayRefuseLog ? "the log has calls of other code" : undefined);

@@ -6,7 +6,7 @@ import { keyOf, records, rowOf, slotsWithin, type Table } from "../history/recor
 import { differenceOf } from "../world/difference.ts";
 import { hasGap, isTooRich, mayBeLocked } from "../world/reasons.ts";
 import { Reference } from "../world/reference.ts";
-import { Violation } from "../world/violation.ts";
+import { type Check, Violation } from "../world/violation.ts";
 import type { World } from "../world/world.ts";
 
 /** Exports a table, and compares each row in the version with which it is marked. */
@@ -14,20 +14,21 @@ export async function exportRows(world: World, table: Table): Promise<void> {
   const { deployment, history } = world;
   const rows = await deployment.hawser("rows", history.tableName(table, deployment.active), "--with-version");
   if (table !== "receipts") world.log(`export ${table} -> ${typeof rows === "string" ? rows : JSON.stringify(rows)}`);
-  if (typeof rows === "string") {
-    if (mayBeLocked(world, table)) return;
-    throw new Violation("confirmed refusals", `the export of ${table} fails: ${rows}`);
-  }
+  if (typeof rows === "string") throw new Violation("confirmed refusals", `the export of ${table} fails: ${rows}`);
   if (table === "receipts") return world.receipts.check(rows);
-  const expected = world.reference.rows(table);
-  if (rows.length !== expected.length)
-    throw new Violation("right rows", `${table} has ${rows.length} rows, the reference has ${expected.length}`);
-  for (const [index, { $version, ...row }] of rows.entries()) {
-    const difference = differenceOf(world, rowOf[table], row, expected[index] ?? {}, Number($version));
-    if (difference !== undefined) throw new Violation("right rows", `${difference}, in ${JSON.stringify(rows[index])}`);
-  }
+  compareRows(world, table, rows, "right rows");
   if (table === "orders") world.exports.push(rows);
   world.checked.push("exports");
+}
+
+export function compareRows(world: World, table: Table, rows: readonly Fields[], check: Check): void {
+  const expected = world.reference.rows(table);
+  if (rows.length !== expected.length)
+    throw new Violation(check, `${table} has ${rows.length} rows, the reference has ${expected.length}`);
+  for (const [index, { $version, ...row }] of rows.entries()) {
+    const difference = differenceOf(world, rowOf[table], row, expected[index] ?? {}, Number($version));
+    if (difference !== undefined) throw new Violation(check, `${difference}, in ${JSON.stringify(rows[index])}`);
+  }
 }
 
 /** Imports the first orders of an earlier export. */

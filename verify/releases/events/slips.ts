@@ -1,9 +1,10 @@
 /** Deploys code with an ordinary mistake. The mistake must not reach the data. */
+import { checkKeptState } from "./kept-state.ts";
 import { join } from "node:path";
-import type { Edit } from "../history/edits.ts";
+import { type Edit, migrates } from "../history/edits.ts";
 import type { Fact } from "../history/forms.ts";
 import { mapSlots } from "../history/history.ts";
-import { keyOf, rowOf, slotNamed, slotsWithin, type Table, tables, tableWith } from "../history/records.ts";
+import { keyOf, rowOf, slotNamed, slotsWithin, tables, tableWith } from "../history/records.ts";
 import type { Fault } from "../service/faults.ts";
 import { BRANCH } from "../service/project.ts";
 import { commands, queries, STAFF } from "../service/shop.ts";
@@ -19,23 +20,85 @@ import { exportRows } from "./rows.ts";
 /** The upgrade to the next release must fail, and change nothing. */
 export async function deployFault(world: World): Promise<void> {
   const { deployment } = world;
-  const { active } = deployment;
   const fault = world.random.pickIfAny(faultsOfNextRelease(world));
   if (fault === undefined) return;
-  // Code that cannot read a row could not serve before a manual upgrade either.
-  const upgrade = fault.kind === "throwing up" ? "at-start" : world.random.oneOf("at-start", "manual");
+  const upgrade = world.random.oneOf("at-start", "manual");
   await prepareChange(world);
   await stop(world);
-  const refusal = await deployment.start({ release: fault.release, upgrade, fault });
-  const error = refusal ?? (await deployment.send({ type: "activate", version: fault.release }));
+  const error = await deployment.start({ release: fault.release, upgrade, fault });
   world.log(`deploy with ${JSON.stringify(fault)}, upgrade ${upgrade} -> ${error?.text}`);
-  if (error === undefined) throw new Violation("refused slips", `an upgrade with the fault "${fault.kind}" has passed`);
-  if (error.code !== "ERR_STATE_MACHINE_VERSION" || deployment.active !== active)
-    throw new Violation("refused slips", `the dry run has not refused the fault "${fault.kind}": ${error.text}`);
-  if (refusal === undefined) await deploy(world, { release: fault.release, upgrade });
-  else await restart(world);
-  await exportRows(world, tableWith(fault.slot) as Table);
+  if (error?.code !== "ERR_STATE_MACHINE_VERSION")
+    throw new Violation("refused slips", `the fault "${fault.kind}" is not refused: ${error?.text ?? "it has passed"}`);
+  await restartUnchanged(world);
   world.checked.push(`refused faults "${fault.kind}"`);
+}
+
+/** A kill at any row of a step must leave the store to the old code. */
+export async function killInStep(world: World): Promise<void> {
+  const fault = faultAtRow(world, world.deployment.active + 1, "kill");
+  if (fault === undefined) return;
+  await prepareChange(world);
+  await stop(world);
+  const isKilled = await world.deployment.startUntilKilled({ release: fault.release, upgrade: "at-start", fault });
+  world.log(`deploy with ${JSON.stringify(fault)} -> ${isKilled ? "killed" : "refused"}`);
+  await restartUnchanged(world);
+  if (isKilled) world.checked.push("kills in a step");
+}
+
+/** No rule can tell that a step deletes the wrong row. The kept state must have it. */
+export async function deployWrongStep(world: World): Promise<void> {
+  const { deployment } = world;
+  const { active } = deployment;
+  const fault = faultAtRow(world, active + 1, "deleting up");
+  if (fault === undefined) return;
+  await prepareChange(world);
+  await stop(world);
+  await deployment.onCopy(async () => {
+    const error = await deployment.start({ release: fault.release, upgrade: "at-start", fault });
+    world.log(`deploy on a copy with ${JSON.stringify(fault)} -> ${error?.text}`);
+    if (error !== undefined) return;
+    await stop(world);
+    await checkKeptState(world, active);
+    world.checked.push("wrong steps");
+  });
+  await restart(world);
+}
+
+/** A rollback whose `down` loses a row must be refused, and change nothing. */
+export async function rollBackWithLoss(world: World): Promise<void> {
+  const { deployment } = world;
+  const { code, active } = deployment;
+  const fault = code.release === active ? faultAtRow(world, active, "deleting down") : undefined;
+  if (fault === undefined) return;
+  await prepareChange(world);
+  await stop(world);
+  const error = await deployment.rollBack({ ...code, fault });
+  world.log(`--roll-back with ${JSON.stringify(fault)} -> ${error?.text}`);
+  if (error?.code !== "ERR_STATE_MACHINE_VERSION")
+    throw new Violation("lossless rollbacks", `a down that deletes a row is not refused: ${error?.text ?? "it has passed"}`);
+  await restartUnchanged(world);
+  world.checked.push("refused lossy rollbacks");
+}
+
+async function restartUnchanged(world: World): Promise<void> {
+  await restart(world);
+  for (const table of tables) await exportRows(world, table);
+}
+
+/** A fault at a random row, in a step of the release that keeps its table. */
+function faultAtRow(
+  { history, reference, random }: World,
+  release: number,
+  kind: Extract<Fault, { key: unknown }>["kind"],
+): Fault | undefined {
+  const faults = history.plan.edits.flatMap((edit): Fault[] => {
+    const table = tableWith(edit.slot);
+    if (edit.release !== release || table === undefined || stepFaultsOf(edit).length === 0) return [];
+    // The table's first migrating edit decides what its step does.
+    if (history.editsBetween(rowOf[table], release - 1, release).find(migrates) !== edit) return [];
+    return reference.rows(table).map((row) => ({ release, slot: edit.slot, kind, key: row[keyOf[table]] }));
+  });
+  return random.pickIfAny(faults);
 }
 
 /** The faults that would meet a stored value. */
@@ -54,18 +117,15 @@ export function faultsOfNextRelease(world: World): readonly Fault[] {
         return {};
       });
       if (by === "conversion") return facts.map((fact): Fault => ({ release, slot, kind: "throwing up", fact }));
-      // A row whose optional field is absent has nothing to lose.
-      const hasValue = (fact: Fact) => Object.values(history.form(slot, release - 1).write(fact))[0] !== undefined;
-      const kinds = facts.some(hasValue) ? stepFaultsOf(edit) : [];
+      const kinds = facts.length > 0 ? stepFaultsOf(edit) : [];
       return kinds.map((kind): Fault => ({ release, slot, kind, key: row[keyOf[table]] }));
     });
   });
 }
 
-function stepFaultsOf({ kind, by, style }: Edit): readonly ("typo" | "no return")[] {
+function stepFaultsOf({ kind, by, style }: Edit): readonly ("typo" | "no return" | "old row")[] {
   if (by !== "migration" || kind === "move" || kind === "copy" || style === "versionChanged") return [];
-  // A backfill replaces no field, so a step may leave a row as it is.
-  return kind === "backfill" ? ["typo"] : ["typo", "no return"];
+  return ["typo", "no return", "old row"];
 }
 
 /** Kills the server right after it has answered with a converted price, and starts it with another `up`. */
@@ -92,6 +152,7 @@ export async function killAndEditUp(world: World, after: "upgrade" | "command"):
   world.log(`kill -9, and start with another up -> ${error?.text}`);
   if (error === undefined) {
     await finishRewrite(world);
+    await exportRows(world, "orders");
     await stop(world);
   }
   deployment.code = code;

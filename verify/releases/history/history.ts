@@ -13,8 +13,6 @@ export interface Plan {
   /** Respellings that an author tries in place of the real release, and that `hawser release` must refuse. */
   readonly slips?: readonly Edit[];
   readonly branch?: Branch;
-  /** Whether the events also do what docs/reference/known-bugs.md advises against. A search would find only those bugs. */
-  readonly meetsKnownBugs?: boolean;
   /** Whether migrations say that `changed` is not called for them. */
   readonly skipsChanged?: boolean;
   readonly edits: readonly Edit[];

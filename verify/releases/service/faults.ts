@@ -5,8 +5,11 @@ import type { Fact } from "../history/forms.ts";
 export type Fault = Pick<Edit, "release" | "slot"> &
   (
     | {
-        /** For the row with this key, the step misspells its new field, or forgets to return the row. */
-        readonly kind: "typo" | "no return";
+        /**
+         * For the row with this key, the step misspells its new field, forgets to return the row, returns the old one, kills
+         * the process, or deletes the row. Or its `down` deletes the row.
+         */
+        readonly kind: "typo" | "no return" | "old row" | "kill" | "deleting up" | "deleting down";
         readonly key: unknown;
       }
     | { readonly kind: "throwing up"; readonly fact: Fact }

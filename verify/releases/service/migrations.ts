@@ -1,7 +1,7 @@
 import { type Edit, migrates, movesRows } from "../history/edits.ts";
 import { type Fact, type Fields, type Form, renamed } from "../history/forms.ts";
 import { type History, mapSlots } from "../history/history.ts";
-import { keyOf, records, rowOf, type Table, tables } from "../history/records.ts";
+import { keyOf, records, rowOf, type Table, tables, tableWith } from "../history/records.ts";
 import type { Fault } from "./faults.ts";
 import type { Context } from "./release-store.ts";
 import { BAN_SCOPE } from "./shop.ts";
@@ -43,7 +43,6 @@ export function versionChangedOf(
     const [source, target] = [history.tableName("bans", before), history.tableName("bans", after)];
     for (const row of tables[source]?.range() ?? []) {
       tables[target]?.put(history.write("Ban", history.read("Ban", row, before), after));
-      if (source !== target && after < before) tables[source]?.delete(row["scope"], row["user"]);
     }
   };
 }
@@ -61,6 +60,8 @@ function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[
   const { release, kind, style } = edit;
   const up = (row: Fields) => convertRow(site, row, release - 1, release);
   const down = (row: Fields) => convertRow(site, row, release, release - 1);
+  const isDeleted = (row: Fields) =>
+    fault?.kind === "deleting down" && tableWith(fault.slot) === table && row[keyOf[table]] === fault.key;
   const source = history.tableName(table, release - 1);
   const target = history.tableName(table, release);
   const name = `${table}In${release}`;
@@ -71,14 +72,12 @@ function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[
   }
   if (source === target) {
     const choice = table === "orders" && history.plan.skipsChanged && { changed: { orders: "skip" } };
-    return [{ name, table: source, fills, steps: { up: styled(withFault(site, up, fault), style), down, ...choice } }];
+    const steps = { up: styled(withFault(site, up, fault), style), down: (row: Fields) => (isDeleted(row) ? null : down(row)) };
+    return [{ name, table: source, fills, steps: { ...steps, ...choice } }];
   }
 
   const move: Step = (row, context) => void context.tables[target]?.put(up(row));
-  const moveBack: Step = (row, context) => {
-    context.tables[source]?.put(down(row));
-    context.tables[target]?.delete(row["scope"], row["user"]);
-  };
+  const moveBack: Step = (row, context) => void context.tables[source]?.put(down(row));
   // A second migration would name the new table, and so protect it in any case. Both tables have a row for each customer.
   const copyBack: Step = ({ user }, context) => moveBack(context.tables[target]?.get(BAN_SCOPE, user) ?? {}, context);
   if (kind === "copy") return [{ name, table: source, fills, steps: { up: styled(move, style), down: copyBack } }];
@@ -106,7 +105,7 @@ function styled(step: Step, style: Edit["style"]): Step {
 
 /** Only the code of the edit's own release has faults, so the fields have the names of that release. */
 function withFault({ history, table }: Site, up: (row: Fields) => Fields, fault: Fault | undefined): Step {
-  if (fault?.kind !== "typo" && fault?.kind !== "no return") return up;
+  if (fault === undefined || !("key" in fault) || fault.kind === "deleting down") return up;
   const edit = history
     .editsBetween(rowOf[table], fault.release - 1, fault.release)
     .find(({ slot }) => slot === fault.slot);
@@ -115,6 +114,9 @@ function withFault({ history, table }: Site, up: (row: Fields) => Fields, fault:
   return (row) => {
     if (row[keyOf[table]] !== fault.key) return up(row);
     if (fault.kind === "no return") return undefined;
+    if (fault.kind === "old row") return row;
+    if (fault.kind === "deleting up") return null;
+    if (fault.kind === "kill") return process.kill(process.pid, "SIGKILL");
     return mapSlots(rowOf[table], row, (slot, given) => {
       const fields = history.form(slot, fault.release).write(history.form(slot, fault.release - 1).read(given));
       // An author spreads the given row, so the real field keeps its fallback.

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdtempSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Fields } from "../history/forms.ts";
 import { BRANCH, type Project } from "../service/project.ts";
@@ -23,7 +23,7 @@ export class Deployment {
   newestDeployed = 1;
   readonly url: string;
   readonly #adminUrl: string;
-  readonly #data: string;
+  #data: string;
   readonly #project: Project;
   readonly #server: ServerProcess;
   readonly #trace: string[];
@@ -55,8 +55,8 @@ export class Deployment {
     return error;
   }
 
-  async rollBack(): Promise<Reply["error"]> {
-    return (await runTask(this.#startOrder(this.code), ["--roll-back"])).error;
+  async rollBack(code: Code = this.code): Promise<Reply["error"]> {
+    return (await runTask(this.#startOrder(code), ["--roll-back"])).error;
   }
 
   /** Takes a backup, and runs the code with `--try-upgrade` on it. That code has the settings of the running server. */
@@ -65,6 +65,11 @@ export class Deployment {
     const outcome = await this.hawser("backup", "--out", backup);
     if (typeof outcome === "string") throw new Violation("confirmed refusals", `a backup fails: ${outcome}`);
     return runTask(this.#startOrder(code), ["--try-upgrade", backup]);
+  }
+
+  /** Starts code that kills its own process. Returns whether it did, or the start has failed before. */
+  async startUntilKilled(code: Code): Promise<boolean> {
+    return (await runTask(this.#startOrder(code), [])).signal === "SIGKILL";
   }
 
   kill(): Promise<void> {
@@ -76,7 +81,33 @@ export class Deployment {
     const tokenFile = `${this.#data}.token`;
     writeFileSync(tokenFile, operatorToken, { mode: 0o600 });
     const target = [this.#adminUrl, "--token-file", tokenFile];
-    const { exitCode, stdout, stderr } = await this.#project.hawser([command, ...target, ...args]);
+    return this.#linesOf([command, ...target, ...args]);
+  }
+
+  /** The path of the newest state that was kept before a change from this version. */
+  newestKeptState(from: number): string | undefined {
+    const folder = join(this.#data, this.#server.isOnDisk ? "state" : "", "kept");
+    const names = globSync(`version-${from}-to-*.{backup,state}`, { cwd: folder });
+    const entryOf = (name: string) => Number(name.match(/entry-(\d+)/)?.[1]);
+    const newest = names.sort((one, other) => entryOf(one) - entryOf(other)).at(-1);
+    return newest && join(folder, newest);
+  }
+
+  rowsIn(place: string, table: string): Promise<Fields[] | string> {
+    return this.#linesOf(["rows", place, table, "--with-version"]);
+  }
+
+  /** Lets `run` use a copy of the stopped store, and then forgets the copy and what was deployed on it. */
+  async onCopy(run: () => Promise<void>): Promise<void> {
+    const [data, code, active] = [this.#data, this.code, this.active];
+    this.#data = mkdtempSync(`${data}-copy-`);
+    cpSync(data, this.#data, { recursive: true });
+    await run();
+    [this.#data, this.code, this.active, this.rewritingFrom] = [data, code, active, undefined];
+  }
+
+  async #linesOf(args: readonly string[]): Promise<Fields[] | string> {
+    const { exitCode, stdout, stderr } = await this.#project.hawser(args);
     if (exitCode !== 0) return stderr.trim();
     return stdout.split("\n").flatMap((line) => (line.startsWith("{") ? [JSON.parse(line)] : []));
   }

@@ -1,4 +1,5 @@
 /** The only reasons for which the service may refuse. Without them, a service that refuses everything would pass. */
+import type { Code } from "./server-process.ts";
 import { type Edit, migrates, movesRows, reshapes } from "../history/edits.ts";
 import type { Fields } from "../history/forms.ts";
 import type { History } from "../history/history.ts";
@@ -33,19 +34,16 @@ export function isTooRich(history: History, record: string, facts: Answer, relea
   );
 }
 
-/** Whether a table may be locked, because it waits for its migration or is in the middle of it. */
-export function mayBeLocked({ history, deployment }: World, table: Table): boolean {
-  const { code, active, rewritingFrom = active } = deployment;
-  const needsStep = (edit: Edit) => migrates(edit) || edit.kind === "remove" || edit.kind === "drop";
-  // A migration of any table may fill an added field, and so may `versionChanged`.
-  const mayFill = (edit: Edit) => edit.style === "versionChanged" || (migrates(edit) && edit.release === code.release);
-  const gainsField = history.editsBetween(rowOf[table], active, code.release).some(({ kind }) => kind === "add");
-  const mayBeUnfilled = gainsField && history.editsInCode(code.release).some(mayFill);
-  // It may also need a field that the release removes.
-  const losesField = history.editsBetween(rowOf[table], active, code.release).some(needsStep);
-  const mayBeReadOnly = losesField && tables.some((other) => history.isMigrated(other, code.release));
-  const awaitsUpgrade = mayBeUnfilled || mayBeReadOnly || hasGap(history, rowOf[table], active, code.release);
-  return awaitsUpgrade || history.editsBetween(rowOf[table], rewritingFrom, active).some(needsStep);
+/** Whether a table may be locked, because the active release needs a field that the running code has removed. */
+export function mayBeLocked({ history, deployment: { code, active } }: World, table: Table): boolean {
+  return history.editsBetween(rowOf[table], active, code.release).some(({ kind }) => kind === "remove");
+}
+
+/** The oldest version that a release's code serves. One that runs the author's code upgrades at its start. */
+export function oldestServed(history: History, { release, upgrade }: Code): number {
+  const runsCode = (edit: Edit) =>
+    edit.style === "versionChanged" || (edit.release === release && (edit.by !== undefined || migrates(edit)));
+  return upgrade === "manual" && !history.editsInCode(release).some(runsCode) ? Math.max(1, release - 1) : release;
 }
 
 /** Whether a release may be unable to run beside its predecessor. */
@@ -118,7 +116,7 @@ export function upgradeObstacle(
     return "a waiting job would lose a value";
   if (receipts.awaitsJob && ["Charge", "ChargeResult"].some((record) => hasGap(history, record, active, release)))
     return "a finished job would lose a value";
-  if (lacksChoice(history, active, release)) return "changed would read a stand-in";
+  if (lacksChoice(history, active, release)) return "changed could count an order twice";
   if (skipsTooMuch(history, active, release)) return "changed would miss another release's migration";
   for (const table of tables) {
     const edits = history.editsBetween(rowOf[table], active, release);

@@ -61,6 +61,7 @@ export class ServerProcess {
 export interface TaskOutcome {
   readonly error: Reply["error"];
   readonly exitCode: unknown;
+  readonly signal: string | undefined;
   readonly stdout: string;
 }
 
@@ -71,12 +72,12 @@ export function runTask(order: StartOrder, flags: readonly string[]): Promise<Ta
     execFile(
       process.execPath,
       args,
-      { timeout: REPLY_TIMEOUT_MS, killSignal: "SIGKILL" },
+      { timeout: REPLY_TIMEOUT_MS, killSignal: "SIGABRT" },
       (failure, stdout, stderr) => {
         const text = (stderr.trim() || stdout.trim()).split("\n").at(-1) ?? "";
         const exitCode = failure === null ? 0 : failure.code;
         const code = text.match(/ERR_\w+/g)?.at(-1) ?? `exit code ${exitCode}`;
-        resolve({ error: failure === null ? undefined : { code, text }, exitCode, stdout });
+        resolve({ error: failure === null ? undefined : { code, text }, exitCode, signal: failure?.signal, stdout });
       },
     );
   });

@@ -7,7 +7,9 @@ export type Check =
   | "right events"
   | "confirmed refusals"
   | "refused slips"
-  | "right trials";
+  | "right trials"
+  | "kept states"
+  | "lossless rollbacks";
 
 export class Violation extends Error {
   readonly check: Check;

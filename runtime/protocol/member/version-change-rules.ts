@@ -23,7 +23,7 @@ export function refusalOfStart(
 
 /**
  * Doubles the limit of the tables during a version change, because a removed table exists beside its copy until its
- * rows are deleted. The dry run has shown that the tables fit the usual limit afterwards. The rewriting also needs
+ * rows are deleted. The build has shown that the tables fit the usual limit afterwards. The rewriting also needs
  * capacity for its timer. With system tables a batch also calls handlers, and a command waits for two entries, so
  * batches are shorter.
  */
@@ -39,13 +39,13 @@ export function limitsForMigration(replicated: ReplicatedState, migrator: Migrat
 }
 
 /**
- * Announces a dry run. The dry run's handler may block the leader's heartbeats, and a member that took over would fail in
+ * Announces a build. One of its handlers may block the leader's heartbeats, and a member that took over would fail in
  * the same way.
  */
-export const DRY_RUN_STARTS: readonly ServiceRecord[] = [{ type: "RollCall" }, { type: "RollCall" }];
+export const BUILD_STARTS: readonly ServiceRecord[] = [{ type: "RollCall" }, { type: "RollCall" }];
 
 /**
- * For how long after this entry the leader may be silent. `isPaused`: whether the entry before has announced a dry run.
+ * For how long after this entry the leader may be silent. `isPaused`: whether the entry before has announced a build.
  */
 export function pauseAfter(
   { service = [] }: AppliedEntry,
@@ -53,9 +53,9 @@ export function pauseAfter(
   migrator: Migrator,
   isPaused: boolean,
 ): number {
-  const isTrial = service.filter(({ type }) => type === "RollCall").length === DRY_RUN_STARTS.length;
-  // The change itself takes as long as its dry run, on every member.
-  if (!isTrial && !(isPaused && service.some(({ type }) => type === "Version"))) return 0;
+  const isBuild = service.filter(({ type }) => type === "RollCall").length === BUILD_STARTS.length;
+  // Each member builds for as long as the leader did.
+  if (!isBuild && !(isPaused && service.some(({ type }) => type === "Version"))) return 0;
   const items = replicated.figures.timers + replicated.figures.keys + replicated.usage.workCount;
   return PAUSE_MIN_MS + migrator.rowBytes / ROW_BYTES_PER_MS + items / ITEMS_PER_MS;
 }
