@@ -17,7 +17,6 @@ Usage:
 
 Options:
   --to VERSION        the version, which may be a lower one. Default: the one that the code of all members declares.
-                      If a migration has stalled, naming the previous version cancels the migration
   --log-format 6      switch the log to the newest format, or say why the leader has not done so by itself. With
                       --accept-loss it keeps no backup for the previous hawser. Without --to the version stays
   --accept-loss       proceed even if data is lost that the version cannot hold, or the state cannot be kept first.

@@ -96,7 +96,9 @@ export async function readLockOf({ file, document, short }: LoadedSchema, output
 /** Writes a file atomically. A failure becomes a CommandError. */
 export async function writeTextFile(path: string, text: string): Promise<void> {
   try {
-    await replaceFile(path, text);
+    // An editor on Windows may need the byte order mark that it has written.
+    const former = await readFile(path, "utf8").catch(() => "");
+    await replaceFile(path, former.startsWith("\ufeff") ? `\ufeff${text}` : text);
   } catch (error) {
     throw new CommandError(`cannot write ${path}: ${reasonOf(error)}`, { cause: error });
   }

@@ -28,7 +28,7 @@ export function conversionNotes(before: SchemaDocument, after: SchemaDocument): 
       removed.filter((field) => liveField(fields, field)?.type.endsWith("?")).map((field) => labelOf(other, field)),
     );
     const effects = [
-      tables.size > 0 && `The rows of ${listText(tables)} are converted, without a lock.`,
+      tables.size > 0 && `The rows of ${listText(tables)} are converted at the upgrade.`,
       sent.size > 0 && `Old values of ${listText(sent)} are converted.`,
       read.size > 0 && needsDown && `Old clients of ${listText(read)} need its down.`,
       tables.size > 0 &&

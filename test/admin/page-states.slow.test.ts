@@ -142,7 +142,7 @@ describeWithBrowser("what the page says about its server", () => {
       { operatorToken: token },
       {
         engine: lmdbEngine({ directory }),
-        stateMachine: clubOf(await build(schemaOf(2)), own, { oldestVersion: 1 }),
+        stateMachine: clubOf(await build(schemaOf(2)), own, { oldestVersion: 1, hasBatches: true }),
         limits: { rowsRewrittenPerEntryMax: 1 },
         onReport({ type }) {
           isActive ||= type === "versionChanged";

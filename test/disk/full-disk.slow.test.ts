@@ -131,7 +131,10 @@ test("a deploy whose rows would grow into the reserve names the disk", async (co
   const { data, leave } = smallDisk(context);
   const build = await nextRelease(data, "id: id, euros", "id: id, about: string?, euros");
   leave(50 * MiB);
-  await expect(startShelf(build, data)).rejects.toThrow(/would grow to \d+ bytes: give the server more disk space/);
+  await expect(startShelf(build, data)).rejects.toThrow(/cannot be kept.*lacks space/);
+  await expect(startShelf(build, data, { acceptLoss: true })).rejects.toThrow(
+    /would grow to \d+ bytes: give the server more disk space/,
+  );
 });
 
 test("an upgrade whose snapshot finds the disk full is active, and completes by itself", async (context) => {
@@ -142,7 +145,10 @@ test("an upgrade whose snapshot finds the disk full is active, and completes by 
   const { server, reports } = await startShelf(build, data, {
     stateMachine: build.service(handlers, { upgrade: "manual" }),
   });
-  await expect(server.upgrade()).rejects.toThrow(/version 2 is active.*waits for a snapshot.*the disk is full/);
+  await expect(server.upgrade()).rejects.toThrow(/version 1 stays active.*cannot be kept.*the disk is full/);
+  await expect(server.upgrade({ acceptLoss: true })).rejects.toThrow(
+    /version 2 is active.*waits for a snapshot.*the disk is full/,
+  );
   free();
   await expect.poll(() => reports).toContainEqual({ type: "versionComplete", version: 2 });
   await server.upgrade();

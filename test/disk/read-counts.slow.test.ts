@@ -38,7 +38,7 @@ async function readsOfReleases(since: number, size: number): Promise<Record<stri
   await restart("a start with the same code", second);
   const mails = Array.from({ length: size }, (_, id) => `m${id}`);
   await running.run(({ tables }) => mails.map((mail, id) => tables.people.put({ id, mail })));
-  await change("a refused rollback", 1, new RegExp(`of counts.*and ${size - 1} more.*of people.*and ${size - 1} more`));
+  await change("a refused rollback", 1, new RegExp(`of counts.*and ${size - 3} more.*of people.*and ${size - 3} more`));
   await running.run(({ tables }) => mails.map((mail) => tables.people.delete(mail)));
   await change("a rollback", 1, /passed/, true);
   await running.stop();
@@ -46,7 +46,7 @@ async function readsOfReleases(since: number, size: number): Promise<Record<stri
   await running.useKeys(size);
   await running.run(({ tables }) => mails.map((mail, id) => tables.users.put({ id, mail })));
   await restart("a start with the next release", second);
-  await change("a refused upgrade", 2, new RegExp(`has not read it.*and ${size - 1} more`));
+  await change("a refused upgrade", 2, /of users would be deleted/);
   await change("an upgrade", 2, /passed/, true);
   await running.stop();
   return reads;
@@ -77,7 +77,8 @@ test("code without a version is refused by the checkpoint's counts of keys", asy
 });
 
 test("a row that no rewrite could take is reported by the next leader, and refuses code without its version", async () => {
-  const club = new CountedClub(options);
+  // From format 6 on, a rollback rewrites such a row before it takes effect.
+  const club = new CountedClub({ ...options, logFormatMax: 5 });
   const built = await build(schemaOf(2, 0));
   const { row } = built.definition.codecs as Required<typeof built.definition.codecs>;
   const encode: typeof row.encode = (message, version) => {

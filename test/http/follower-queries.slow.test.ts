@@ -2,6 +2,7 @@ import { prometheus } from "hawser/prometheus";
 import type { ServerOptions } from "hawser/server";
 import { expect, test } from "vitest";
 import { deferred } from "../../runtime/shell/deferred.ts";
+import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import { club, clubApi } from "../support/migrating-club.ts";
 import { buildOffice, office } from "../support/office.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
@@ -90,7 +91,7 @@ describeWithEtcd("a query over HTTP at a follower", () => {
     expect((await post(`${b.url}/queries/GetMine`, {}, as("ann"))).body).toMatchObject({ code: "ERR_NO_LEADER" });
   });
 
-  test("sees no table halfway through its migration, and reports a handler's mistake as the leader does", async () => {
+  test("sees no table halfway through a migration that 0.5.0 has begun, and reports a handler's mistake as the leader does", async () => {
     const stalling = () => {
       let firstIndex = 0;
       return club(
@@ -103,7 +104,9 @@ describeWithEtcd("a query over HTTP at a follower", () => {
       );
     };
     const limits = { rowsRewrittenPerEntryMax: 1, followerWaitMaxMs: 60_000 };
-    const { a, b } = await startBanks(() => ({ stateMachine: stalling(), limits }), { api: clubApi });
+    const { a, b } = await startBanks(() => ({ stateMachine: withBatchedMigrations(stalling()), limits }), {
+      api: clubApi,
+    });
     const read = async ({ url }: Stage, table: string) => (await post(`${url}/queries/Read`, { table })).body;
     await a.server.upgrade({ version: 1 });
     for (const n of [0, 1, 2]) await post(`${b.url}/commands/Run`, { n });

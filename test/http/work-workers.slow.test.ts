@@ -26,7 +26,8 @@ async function startShop({ api }: Release, { directory = "", address = "tcp://12
   type Adding = { work: { add(job: AnyMessage, options: object): unknown } };
   const Add = ({ kind, name, currency, timeoutMs, count }: AnyMessage, { work }: Adding) => {
     for (let rest = Number(count ?? 1); rest > 0; rest--) {
-      work.add({ type: String(kind), name, currency: currency ?? "EUR" }, { timeoutMs: timeoutMs ?? 1e9 });
+      const price = kind === "Charge" && api.definition.versions.includes(2) && { currency: currency ?? "EUR" };
+      work.add({ type: String(kind), name, ...price }, { timeoutMs: timeoutMs ?? 1e9 });
     }
     return { type: "Added" };
   };

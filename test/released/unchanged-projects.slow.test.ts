@@ -1,5 +1,7 @@
 /** A project without edition 2 goes from 0.5.0 to today with the same files, which today's tools check by other rules. */
+
 import { join } from "node:path";
+import { inspect } from "node:util";
 import { expect, test } from "vitest";
 import { claimsTypeOf } from "../../runtime/run/claims-type.ts";
 import { ClaimMapping } from "../../runtime/run/jwt/claim-mapping.ts";
@@ -116,7 +118,8 @@ describeWithReleasedSources(release050, "a project of 0.5.0", (sources) => {
     const { connect } = await import(join(old.folder, "generated/client.ts"));
     await using client = await connect(deployment.server.address);
     await client.add({ at: 6 });
-    await expect(client.add({ at: 5 })).rejects.toThrow("the options of cancel");
+    await expect(client.add({ at: 5 })).rejects.toThrow("the service has a bug");
+    expect(inspect(deployment.reports, { depth: 4 })).toContain("the options of cancel");
     expect([...(deployment.server.inspect()?.rows("notes") ?? [])]).toMatchObject([{ at: 6 }]);
   });
 });

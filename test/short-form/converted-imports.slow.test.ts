@@ -1,8 +1,10 @@
 /** `hawser rows` and `hawser jobs` across conversions, with a real server. */
+
 import { writeFile } from "node:fs/promises";
 import { startAdminEndpoint } from "hawser/admin";
 import { expect, onTestFinished, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { operatorToken } from "../support/operator-stage.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { writeSecret } from "../support/secret-file.ts";
@@ -61,6 +63,7 @@ test("an export of the first release is imported into the third, but only with i
 });
 
 test("before a manual upgrade an export has the stored values, and a row that up rounds can be repaired", async () => {
+  serveOlderVersions();
   const shop = await Shop.open(0.125);
   await shop.run(2, {}, "manual");
   const { put, rows, run, backup } = await operate(shop);
@@ -78,6 +81,7 @@ test("before a manual upgrade an export has the stored values, and a row that up
 });
 
 test("renamed, removed, optional and computed columns", async () => {
+  serveOlderVersions();
   const schema = (fields: string) =>
     `service: shop\ntables: { orders: { row: Order, fields: { id: id, ${fields} } } }\ncommands: { Run: {} }\n`;
   const project = await Project.released(schema("at: time, name: string, note: string?, hint: string, tip: number?"));

@@ -38,6 +38,7 @@ const fill = {
   down: ({ cents, ...row }: Untyped) => ({ ...row, euros: cents / 100 }),
 };
 const PRICES = "prices: { was: null, row: Cost, fields: { id: id, cents: int } }";
+const withEuros = (row: object, { cents }: Untyped) => ({ ...row, euros: cents / 100 });
 const inPrices = (isMoved: boolean) => ({
   migrations: {
     fill: {
@@ -46,13 +47,11 @@ const inPrices = (isMoved: boolean) => ({
         // A row that stays in its table confirms that it may lose the field.
         return isMoved ? undefined : row;
       },
-      down() {},
+      down: isMoved ? () => {} : (row: Untyped, { before }: Untyped) => withEuros(row, before.prices.get(row.id)),
     },
     back: {
-      down({ id, cents }: Untyped, { tables }: Untyped) {
-        tables.items.get(id);
-        tables.items.put({ id, euros: cents / 100, parts: [] });
-        tables.prices.delete(id);
+      down(price: Untyped, { tables }: Untyped) {
+        if (isMoved) tables.items.put(withEuros({ id: price.id, parts: [] }, price));
       },
     },
   },
@@ -153,11 +152,15 @@ export function handlersOf(change: Change): Untyped {
 export const ITEM_COUNT = 6;
 
 /** The second release's code while the first release is active. A migration takes one entry for each row. */
-export function beforeUpgrade(build: Build, handlers: object): Promise<Untyped> {
+export function beforeUpgrade(
+  build: Build,
+  handlers: object,
+  adapt: (code: Untyped) => Untyped = (code) => code,
+): Promise<Untyped> {
   const items = Array.from({ length: ITEM_COUNT }, (_, at) => ({ id: at + 1, euros: 20, parts: [{ name: "all" }] }));
   const rows = { items, seen: [{ kind: "total", cents: CENTS * ITEM_COUNT }] };
   const options = { version: 1, rows, limits: { rowsRewrittenPerEntryMax: 1 }, expectedErrors: /stalls/ };
-  const make = (): Untyped => build.service(handlers, { upgrade: "manual" });
+  const make = (): Untyped => adapt(build.service(handlers, { upgrade: "manual" }));
   const { clientCodec, definition } = make();
   // Both releases can read the results of an old worker.
   const encode = (result: object) => definition.codecs.workResult.encode(result, 1);

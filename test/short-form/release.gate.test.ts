@@ -54,7 +54,7 @@ test("says what changes, and releases a loss only when it is accepted", async ()
           Indexes sort it after all older values.
       ~ this release needs a stop: it cannot run beside release 1
           Only one of the two refuses the calls that need Issue.note.
-          A rolling upgrade is REFUSED. Stop all members cleanly, deploy, and start them.
+          Stop all members cleanly, deploy, and start them.
     Nothing is released. If you accept the effects that are in capitals, add --yes.
     "
   `);

@@ -1,6 +1,9 @@
 /** What a short-form service does on the way back to its previous release. */
+
 import { expect, test } from "vitest";
+import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import { Deployment } from "../support/deployment.ts";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { post } from "../support/post.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 import { deployed } from "./deployed.ts";
@@ -78,6 +81,7 @@ test("a rollback is refused while a timer's key has a new enum value", async () 
 });
 
 test("rows that move into two tables are not missed before the upgrade, and one step can move them back", async () => {
+  serveOlderVersions();
   const old = "  tags: { fields: { id: id, name: string, colour: string } }\n\ntimers:";
   const { deployment, first, deploy, connect, next } = await deployed(tracker.replace("\ntimers:", old));
   const Remind = ({ id }: Untyped, { tables }: Untyped) => tables.tags.put({ id, name: "n", colour: "c" });
@@ -92,15 +96,12 @@ migrations: { split: tags, join: names }
 
 timers:`,
   );
-  let deletesColour = false;
   const up = ({ id, name, colour }: Untyped, { tables }: Untyped) => {
     tables.names.put({ id, name });
     tables.colours.put({ id, colour });
   };
   const down = ({ id, name }: Untyped, { tables }: Untyped) => {
     tables.tags.put({ id, name, colour: tables.colours.get(id).colour });
-    tables.names.delete(id);
-    if (deletesColour) tables.colours.delete(id);
   };
   const own = {
     commands: { ...handlers.commands, Remind: (_: Untyped, { tables }: Untyped) => void tables.names.size },
@@ -120,8 +121,6 @@ timers:`,
   await deployment.server.upgrade();
   await client.remind({ id: 1 });
   expect((await client.list()).issues).toHaveLength(1);
-  await expect(deployment.server.upgrade({ version: 1 })).rejects.toThrow("of colours is in a table that version 1");
-  deletesColour = true;
   await deployment.server.upgrade({ version: 1 });
   await deploy(first, {});
   expect(deployment.server.inspect()?.tables()).toContainEqual(expect.objectContaining({ name: "tags", rows: 1 }));
@@ -140,12 +139,11 @@ test("a result of the newer release reaches its handler when the migration that 
     "timers:",
     "migrations: { count: issues }\n\ntimers:",
   );
-  let calls = 0;
-  // The first call is that of the dry run.
-  const count = { up: (row: Untyped) => (++calls > 1 ? JSON.parse("{") : row), down: (row: Untyped) => row };
+  const count = { up: () => JSON.parse("{"), down: (row: Untyped) => row };
   const done = ({ id }: Untyped, { fee }: Untyped, { tables }: Untyped) =>
     void tables.issues.patch(id, { points: fee });
-  await deploy(second, { commands, migrations: { count }, jobs: { Mail: { done } } }, MANUAL);
+  const own = { ...handlers, commands, migrations: { count }, jobs: { Mail: { done } } };
+  await deployment.deploy(withBatchedMigrations(second.service(own, MANUAL)), { api: second.api });
   const { server, url } = deployment;
   await expect(server.upgrade()).rejects.toThrow("its migration is incomplete");
   const workId = (await post(`${url}/work/v2/Mail`)).headers.get("work-id");
@@ -266,8 +264,8 @@ test("tenants stay apart before the upgrade if the rule falls back to the former
   expect([await add("acme", "k"), await add("globex", "k"), await add("acme", "k")]).toEqual([1, 2, 1]);
 });
 
-test("a command erases no field that the migration of an inactive release still needs", async () => {
-  const { deployment, old, deploy, connect, next } = await deployed();
+test("a command erases no field that a migration still needs, even with a manual upgrade", async () => {
+  const { deploy, connect, next } = await deployed();
   const second = await next(
     "note: string?",
     "notes: { type: list<string>?, was: null }",
@@ -278,11 +276,6 @@ test("a command erases no field that the migration of an inactive release still 
   const Remind = (_: Untyped, { tables }: Untyped) => tables.issues.put({ ...issue, note: undefined, notes: ["new"] });
   await deploy(second, { commands: { ...handlers.commands, Remind }, migrations: { wrap } }, MANUAL);
   const client = await connect(second);
-  await expect(client.remind({ id: 1 })).rejects.toThrow(
-    "the table issues gets its fields at the upgrade to release 2",
-  );
-  expect((await old.list()).issues).toEqual([issue]);
-  await deployment.server.upgrade();
   expect((await client.list()).issues).toMatchObject([{ notes: [issue.note] }]);
   await client.remind({ id: 1 });
   expect((await client.list()).issues).toMatchObject([{ notes: ["new"] }]);

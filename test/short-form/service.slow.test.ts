@@ -1,10 +1,12 @@
 /** The generated server and client of a short-form service, through its releases. */
+
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { startService } from "hawser";
 import { service } from "hawser/service";
 import { testService } from "hawser/testing";
 import { describe, expect, test } from "vitest";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { post } from "../support/post.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 import { deployed } from "./deployed.ts";
@@ -203,6 +205,7 @@ describe("a migration", () => {
   });
 
   test("is undone by a rollback, after which the old code starts", async () => {
+    serveOlderVersions();
     const { deployment, first, old, deploy, next } = await deployed();
     const second = await next(...moveNotes);
     await deploy(second, { migrations }, { upgrade: "manual" });

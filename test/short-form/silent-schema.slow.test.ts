@@ -32,12 +32,15 @@ test("a step reads what changed derives from versionChanged", async () => {
   await project.edit("euros: Euros", "euros: Euros, label: string?", ...MIGRATED).release();
   await deploy({
     versionChanged: (_: number, { tables }: Untyped) => void tables.notes.put({ id: 1 }),
-    changed: { notes: (_: Untyped, { tables }: Untyped) => void tables.items.patch(1, { euros: 6 }) },
+    changed: { notes: (_: Untyped, { tables }: Untyped) => void tables.notes.put({ id: 2 }) },
     migrations: {
-      scale: { up: (row: Untyped) => ({ ...row, label: `${row.euros} euros` }), changed: { notes: "run" } },
+      scale: {
+        up: (row: Untyped, { tables }: Untyped) => ({ ...row, label: `${tables.notes.size} notes` }),
+        changed: { notes: "run" },
+      },
     },
   });
-  expect(await get(2)).toEqual({ id: 1, euros: 6, label: "6 euros" });
+  expect(await get(2)).toEqual({ id: 1, euros: 5, label: "2 notes" });
 });
 
 test("an upgrade is refused if versionChanged empties a new list before the step of its table", async () => {
@@ -52,7 +55,7 @@ test("an upgrade is refused if versionChanged empties a new list before the step
   };
   const rows = { items: [ITEM] };
   const machine: Untyped = await testService(() => service(handlers, { upgrade: "manual" }), { version: 1, rows });
-  await expect(machine.upgrade(2)).rejects.toThrow("set its new fields in that migration step");
+  await expect(machine.upgrade(2)).rejects.toThrow("migrations.scale has not yet migrated all rows of items");
 });
 
 test("an old caller gets no placeholder for a field that a migration has replaced", async () => {

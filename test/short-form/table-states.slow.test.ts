@@ -2,7 +2,9 @@
 
 import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
+import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import { Deployment } from "../support/deployment.ts";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { post } from "../support/post.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 import { deployed } from "./deployed.ts";
@@ -43,7 +45,7 @@ const events: Readonly<Record<string, Use>> = {
 
 const periods: Readonly<Record<string, (machine: Untyped) => Promise<unknown>>> = {
   before: async () => {},
-  during: (machine) => machine.upgrade(2, { wait: false }),
+  "at the switch": (machine) => machine.upgrade(2, { wait: false }),
   after: (machine) => machine.upgrade(),
   "rolled back": (machine) => machine.upgrade().then(() => machine.upgrade(1)),
 };
@@ -57,10 +59,11 @@ test.each(Object.entries(changes))(
       const machine = await beforeUpgrade(build, handlersOf(change));
       await reach(machine);
       const session = await machine.session({ claims });
-      const writersRun = period === "after" || (change.onlyAdds && period !== "during");
+      const isUpgraded = period === "at the switch" || period === "after";
+      const writersRun = isUpgraded || change.onlyAdds;
       for (const [kind, use] of Object.entries(calls)) {
         const outcome = await use(session, machine).catch((error) => error.refusal?.kind ?? error);
-        const runs = kind === "command" ? writersRun : period === "after";
+        const runs = kind === "command" ? writersRun : isUpgraded;
         expect.soft(outcome, `${kind}, ${period}`).toBe(runs ? CENTS : "Migrating");
       }
       for (const [kind, use] of Object.entries(events)) {
@@ -119,7 +122,7 @@ test("a cancelled migration skips the same handlers", async () => {
   };
   const migrations = { fill: { up, changed: { items: "skip" } } };
   const own = { ...handlersOf(change), migrations, changed: { items: addToTotal } };
-  const machine = await beforeUpgrade(await buildOf(change), own);
+  const machine = await beforeUpgrade(await buildOf(change), own, withBatchedMigrations);
   await machine.upgrade(2, { wait: false });
   await machine.operator.put("triggers", { id: 1 });
   await machine.advance(10);
@@ -134,17 +137,22 @@ test("an upgrade over two releases does not skip a handler that one of them need
   await project.edit("commands:", "migrations: { first: items }\ncommands:").release();
   await project.edit("first: items", "first: items, second: items").release();
   const build = await project.build();
-  const up = (row: Untyped) => row;
+  const up = (row: Untyped) => (row.id === 1 ? null : row);
+  const heard: number[] = [];
   const start = (first: object) => {
-    const migrations = { first, second: { up, changed: { items: "skip" } } };
-    const make = () => build.service({ commands: { Do() {} }, changed: { items() {} }, migrations });
-    return testService(make, { version: 1, rows: { items: [{ id: 1 }] } });
+    const migrations = { first, second: { up: () => null, changed: { items: "skip" } } };
+    const changed = { items: ({ row }: Untyped) => void heard.push(row.id) };
+    const make = () => build.service({ commands: { Do() {} }, changed, migrations });
+    return testService(make, { version: 1, rows: { items: [{ id: 1 }, { id: 2 }] }, twin: false });
   };
-  await expect(start(up)).rejects.toThrow("deploy one release at a time");
-  await start({ up, changed: { items: "skip" } });
+  await expect(start(up)).rejects.toThrow("changed.items could count a row twice");
+  heard.length = 0;
+  await start({ up, changed: { items: "run" } });
+  expect(heard).toEqual([1]);
 });
 
 test("callers get whole rows only if their release lacks the unfilled field, and a watch waits", async () => {
+  serveOlderVersions();
   const { deployment, old, deploy, connect, next } = await deployed(tracker);
   const fields = "isBig: { type: boolean, fallback: false }\n      note: string?";
   const second = await next("note: string?", fields, "timers:", "migrations: { fill: issues }\ntimers:");
@@ -163,6 +171,7 @@ test("callers get whole rows only if their release lacks the unfilled field, and
 });
 
 test("a rule that needs a moved table gives 503 over HTTP", async () => {
+  serveOlderVersions();
   const change = changes["a moved table"]!;
   const build = await buildOf(change);
   const deployment = new Deployment();

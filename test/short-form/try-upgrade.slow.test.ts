@@ -188,21 +188,6 @@ test("a failure has the words of the real start", { timeout: TIMEOUT_MS }, async
   }
 });
 
-test.each(["{}", '{ upgrade: "manual" }'])(
-  "a migration that stalls after its dry run fails, with the options %s",
-  { timeout: TIMEOUT_MS },
-  async (options) => {
-    const project = await served();
-    await releaseSplit(project);
-    const late = `(row) => {
-      if (row.id === 41 && (globalThis.visits = (globalThis.visits ?? 0) + 1) > 1) throw new Error("too late");
-      return (${SPLIT})(row);
-    }`;
-    await writeServer(project, splitting(late), options);
-    expect(await attempt(project)).toMatchObject(ending(1, /(stalled|incomplete).*too late/));
-  },
-);
-
 test("only the upgrade changes rows, and added and deleted rows show", { timeout: TIMEOUT_MS }, async () => {
   const staysMs = 15_000;
   const project = await served();
@@ -336,13 +321,22 @@ test("the flag takes one source, and no other task", () => {
   expect(() => parse("--try-upgrade")).toThrow("argument missing");
   expect(() => parse("--try-upgrade=")).toThrow("needs one backup or archive");
   expect(() => parse("--try-upgrade=a", "--try-upgrade=b")).toThrow("needs one backup or archive");
-  expect(() => parse("--try-upgrade=a", "--roll-back")).toThrow("--roll-back and --try-upgrade exclude each other");
+  expect(() => parse("--try-upgrade=a", "--replay-archive")).toThrow("exclude each other");
 });
 
-test("a manual upgrade that loses values on purpose is tried with --accept-loss", { timeout: TIMEOUT_MS }, async () => {
+test("a trial shows a rollback's losses, and passes with --accept-loss", { timeout: TIMEOUT_MS }, async () => {
   const project = await served();
-  await releaseSplit(project);
-  await writeServer(project, splitting("() => {}"), '{ upgrade: "manual" }');
-  expect(await attempt(project)).toMatchObject(ending(1, /returns nothing for a row whose/));
-  expect(await runServer(project, ["--try-upgrade", "club.backup", "--accept-loss"])).toMatchObject(PASSES);
+  await project.edit("commands:", "migrations: { split: members }\ncommands:").release();
+  const deleting = "{ up: (row) => row, down: (row) => (row.id === 41 ? null : row) }";
+  await writeServer(project, `migrations: { split: ${deleting} }`);
+  expect(await runServer(project, [])).toMatchObject({ status: 0 });
+  const flags = ["--roll-back", "--try-upgrade", "club.backup"];
+  expect(await runServer(project, flags)).toMatchObject(
+    ending(1, /The rollback fails: .*\[ 41 \] of members would be lost/),
+  );
+  const accepted = await runServer(project, [...flags, "--accept-loss"]);
+  expect(accepted).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/1 deleted.*rollback from version 2 to 1 passes/s),
+  });
 });

@@ -30,7 +30,8 @@ export class Deployment {
     await this.#stop();
     const engine = lmdbEngine({ directory: this.directory });
     const onReport = (report: ServerReport) => this.reports.push(report);
-    this.server = await startServer({ memberId: "a", address: this.#address, engine, stateMachine, onReport });
+    const place = { memberId: "a", address: this.#address, engine };
+    this.server = await startServer({ ...place, stateMachine, onReport, admitAnonymous: true });
     this.#address = this.server.address;
     this.#http = httpApi({ server: this.server, ...options });
     this.url = await this.#http.listen({ address: "http://127.0.0.1:0" });

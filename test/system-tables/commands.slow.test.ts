@@ -14,6 +14,7 @@ import { Child } from "../support/child-process.ts";
 import { build, clubOf, count, mail, type Own, schemaOf, type Types } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { SharedLog } from "../support/shared-log.ts";
 import { type ServedClub, serve, TOKEN, withoutProgress } from "./served-club.ts";
@@ -375,7 +376,7 @@ test("the commands say that a migration has stopped in the middle, and cannot be
   const club = await serve(
     await build(schemaOf(2)),
     { migrations: { 2: { up } } },
-    { oldestVersion: 1 },
+    { oldestVersion: 1, hasBatches: true },
     old.directory,
     {
       limits: { rowsRewrittenPerEntryMax: 2 },
@@ -401,6 +402,7 @@ test("the commands say that a migration has stopped in the middle, and cannot be
 });
 
 test("hawser upgrade --try reports the trial, and changes nothing", async () => {
+  serveOlderVersions();
   const old = await serve(built);
   await old.run(({ tables }) => tables.users.put({ id: 1, mail: "" }));
   await old.stop();

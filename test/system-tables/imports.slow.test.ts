@@ -277,12 +277,18 @@ describe("the version of rows", () => {
         tables.counts.put({ ...row, paid: Number(row["paid"]) * 100 });
       },
     };
-    const club = await serve(second, { migrations: { 2: { up } } }, { oldestVersion: 1 }, old.directory, {
-      limits: { rowsRewrittenPerEntryMax: 1 },
-      onReport({ type }) {
-        isActive ||= type === "versionChanged";
+    const club = await serve(
+      second,
+      { migrations: { 2: { up } } },
+      { oldestVersion: 1, hasBatches: true },
+      old.directory,
+      {
+        limits: { rowsRewrittenPerEntryMax: 1 },
+        onReport({ type }) {
+          isActive ||= type === "versionChanged";
+        },
       },
-    });
+    );
     await runHawser(["upgrade", club.url]);
     return { club, backup };
   }

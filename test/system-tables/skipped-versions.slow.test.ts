@@ -1,6 +1,6 @@
 import type { Passes } from "hawser/service";
 import { describe, expect, test } from "vitest";
-import { begin, build, count, type Own, START, schemaOf, type Types } from "../support/club.ts";
+import { begin, build, type Context, count, type Own, START, schemaOf, type Types } from "../support/club.ts";
 
 // Counters get a `note` in version 2, and swap `old` and that note for `fresh` in version 3. Only version 2 has `people`.
 const built = await build(
@@ -23,17 +23,18 @@ const built = await build(
 type Pass = NonNullable<Passes<Types>["counts"]>;
 type Migrations = NonNullable<Own["migrations"]>;
 const IDS = [0, 1, 2, 3, 4];
+const NEW_FIELDS = { note: undefined, fresh: undefined, last: undefined, old: "none" };
 const edit =
   (change: (row: Record<string, unknown>) => object): Pass =>
   (row, { tables }) =>
-    tables.counts.put({ ...row, ...change(row) });
+    tables.counts.put({ ...NEW_FIELDS, ...row, ...change(row) });
 const toFresh = edit(({ old }) => ({ fresh: old }));
 const byMail: Pass = (row, { tables }) => tables.people.put(row);
 const column = (rows: readonly Record<string, unknown>[], name: string) => rows.map((row) => row[name]).join("");
 
 /** Five counters with a value in `old`, in version 1. A batch has two rows. */
-async function club(own: Own, hasUsers = false) {
-  const begun = await begin(built, own, { limits: { rowsRewrittenPerEntryMax: 2 } });
+async function club(own: Own, hasUsers = false, hasBatches = false) {
+  const begun = await begin(built, own, { hasBatches, limits: { rowsRewrittenPerEntryMax: 2 } });
   await begun.run(({ tables }) => {
     for (const id of IDS) tables.counts.put(count(id, { old: "abcde"[id] }));
     for (const id of hasUsers ? IDS : []) tables.users.put({ id, mail: `m${id}` });
@@ -63,7 +64,8 @@ describe.each([
       },
     });
     expect([column(rows("counts"), "fresh"), rows("counts")[0]?.["old"]]).toEqual(["a2b2c2d2e2", "none"]);
-    for (const version of down) await machine.upgrade(version);
+    // These `down` functions are no inverses.
+    for (const version of down) await machine.upgrade(version, { acceptLoss: true });
     expect(column(rows("counts"), "old")).toBe("a2b2c2d2e2");
   });
 
@@ -82,22 +84,29 @@ describe.each([
   });
 
   test("the job of a pass keeps a field that a later version removes", async () => {
-    const counts: Pass = ({ old }, { work }) => work.add({ type: "Mail", to: "a", from: old });
+    const counts: Pass = (row, context) => {
+      context.work.add({ type: "Mail", to: "a", from: row["old"] });
+      edit(() => ({}))(row, context);
+    };
     const { jobs } = await upgraded({ 2: { up: { counts } } });
     expect(jobs().map(({ piece }) => Reflect.get(Object(piece), "from"))).toEqual([..."abcde"]);
   });
 
   test("a rollback says that a field from in between would be lost", async () => {
-    const counts = edit(() => ({ note: "dear" }));
-    const { machine } = await upgraded({ 2: { up: {}, down: {} }, 3: { up: {}, down: { counts } } });
+    const toNote = edit(({ fresh }) => ({ note: fresh, fresh: undefined }));
+    const fromNote = edit(({ note }) => ({ fresh: note, note: undefined }));
+    const migrations = { 2: { up: {}, down: {} }, 3: { up: { counts: fromNote }, down: { counts: toNote } } };
+    const { machine, run } = await upgraded(migrations);
+    await run(({ tables }) => IDS.map((id) => tables.counts.put(count(id, { old: "none", fresh: "dear" }))));
     for (const version of down.slice(0, -1)) await machine.upgrade(version);
-    await expect(machine.upgrade(1)).rejects.toThrow("its note would be lost");
+    await expect(machine.upgrade(1)).rejects.toThrow("undefined in place of 'dear'");
     await machine.upgrade(1, { acceptLoss: true });
   });
 });
 
-describe("a row keeps a removed field until its pass", () => {
-  const touch: Pass = ({ id }, { tables }) => tables.counts.put({ ...tables.counts.get(id), paid: 1 });
+describe("in a migration that 0.5.0 has begun, a row keeps a removed field until its pass", () => {
+  const touch = ({ id }: Record<string, unknown>, { tables }: Pick<Context, "tables">) =>
+    tables.counts.put({ ...tables.counts.get(id), paid: 1 });
   const last: Migrations = { 3: { up: { people() {}, counts: toFresh } } };
 
   test.each<[string, Own]>([
@@ -111,7 +120,7 @@ describe("a row keeps a removed field until its pass", () => {
       },
     ],
   ])("if %s puts it", async (_, own) => {
-    const { machine, run, rows } = await club({ migrations: last, ...own });
+    const { machine, run, rows } = await club({ migrations: last, ...own }, false, true);
     await machine.upgrade(2);
     if (own.migrations) await run(({ tables }) => IDS.map((id) => tables.people.put({ id, mail: `m${id}` })));
     await machine.upgrade(3);
@@ -121,7 +130,7 @@ describe("a row keeps a removed field until its pass", () => {
   test("if an operator fixes it", async () => {
     const counts: Pass = (row, context) =>
       row["old"] === "e" && context.atUnixMs > START ? JSON.parse("{") : toFresh(row, context);
-    const { machine, operator, rows } = await club({ migrations: { 3: { up: { counts } } } });
+    const { machine, operator, rows } = await club({ migrations: { 3: { up: { counts } } } }, false, true);
     await machine.upgrade(3, { wait: false });
     await machine.advance(5_000);
     await operator.put("counts", count(4, { old: "x" }));
@@ -135,7 +144,7 @@ describe("a row keeps a removed field until its pass", () => {
       seen[Number(id)] = tables.counts.get(id)?.["old"];
       tables.users.delete(id);
     };
-    const { machine, run } = await club({ migrations: { 3: { up: { users } } } }, true);
+    const { machine, run } = await club({ migrations: { 3: { up: { users } } } }, true, true);
     await machine.upgrade(3, { wait: false });
     await expect(run((context) => touch({ id: 4 }, context))).rejects.toThrow("the table counts is being migrated");
     await machine.advance(100);
@@ -179,7 +188,7 @@ test.each<[string, Own, string]>([
       versionChanged: (_, { tables }) => tables.counts.put({ ...tables.counts.get(4), last: "z" }),
       migrations: { 3: { up: { users: byDeleting, counts: toFresh } } },
     },
-    "the row [ 4 ] of counts would lose its old before migrations.3.up.counts gets it",
+    "migrations.3.up.counts has not yet migrated all rows of counts",
   ],
   [
     "rows that no pass carries to a table from in between",
@@ -189,7 +198,7 @@ test.each<[string, Own, string]>([
   [
     "rows that would stay in a table from in between",
     { migrations: { 2: { up: { users: byMail } } } },
-    "version 3 of the schema lacks people, and no later migration step gets its rows",
+    "of people would be deleted",
   ],
   [
     "a versionChanged that would miss what the pass of a skipped version writes",
@@ -202,9 +211,9 @@ test.each<[string, Own, string]>([
         3: { up: { people: (row, { tables }) => tables.people.delete(row["mail"]) } },
       },
     },
-    "versionChanged uses people, and would run before migrations.2.up.users: go to version 2 first",
+    "versionChanged uses people, and would run before migrations.2.up.users: deploy version 2 first",
   ],
-])("the trial refuses %s", async (_, own, text) => {
+])("the build refuses %s", async (_, own, text) => {
   const { machine, rows } = await club(own, true);
   await expect(machine.upgrade(3)).rejects.toThrow(text);
   expect(column(rows("counts"), "old")).toBe("abcde");
@@ -232,11 +241,11 @@ test.each<[string, Own]>([
     "versionChanged",
     { versionChanged: (from, { tables }) => from === 2 && tables.counts.put({ ...tables.counts.get(0), first: "a" }) },
   ],
-])("a way back says that %s loses a field, also beside one that only the older version has", async (_, own) => {
+])("a rollback says that %s loses a field, also beside one that only the older version has", async (_, own) => {
   const { machine, run } = await club(own);
   await machine.upgrade(2);
   await run(({ tables }) => tables.counts.put(count(0, { old: "a", note: "dear" })));
-  await expect(machine.upgrade(1)).rejects.toThrow("whose note would be lost");
+  await expect(machine.upgrade(1)).rejects.toThrow("note: undefined in place of 'dear'");
 });
 
 function byDeleting(...[row, { tables }]: Parameters<Pass>): void {

@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { edited, newStore, release } from "./billing.ts";
 
 // Tests that callers and rows of version 1 go on when version 2 adds a field with `when`, or removes one.
@@ -8,6 +9,9 @@ const withField = (field: string, of: 1 | 2) =>
   edited(invoice, `Invoice: { doc: A bill., struct: { id: N, state: State, kind: N, ${field} } }`, of);
 const old = await withField("", 1);
 const bills = [0, 1].map((kind) => ({ invoice: { id: kind, state: "Open", kind } }));
+
+// The releases of this service have `versionChanged`.
+beforeEach(serveOlderVersions);
 
 test.each([
   ["a condition", "when: kind=1", 1],
@@ -36,7 +40,7 @@ test("a value in a new field with a condition still refuses the rollback", async
   const built = await withField("days: { type: N, when: kind=1, since: 2, default: 5, ignorable: true }", 2);
   const running = await newStore()(release(built, { oldestVersion: 1 }));
   await running.submit({ type: "Bill", invoice: { id: 1, state: "Open", kind: 1, days: 6 } });
-  await expect(running.server.upgrade({ version: 1 })).rejects.toThrow("its days would be lost");
+  await expect(running.server.upgrade({ version: 1 })).rejects.toThrow("days: 5 in place of 6");
 });
 
 test("a key gives its first answer to the same JSON after an upgrade that drops one of its fields", async () => {

@@ -3,13 +3,18 @@ import { memoryEngine } from "hawser/server/memory";
 import { replay, testMachine } from "hawser/testing";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { MIGRATOR } from "../../runtime/protocol/replicated/migrator.ts";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { copyRows, edited, first, type Migration, newStore, type Release, release, second, third } from "./billing.ts";
 
 // Tests that a change of version loses no row.
 
 const refused = (text: string) => ({ code: "ERR_STATE_MACHINE_VERSION", message: expect.stringContaining(text) });
-const rolling = (migration?: Migration) => release(second, { oldestVersion: 1 }, migration);
+/** Code whose upgrade the test begins itself. */
+function rolling(migration?: Migration): Release {
+  serveOlderVersions();
+  return release(second, { oldestVersion: 1 }, migration);
+}
 
 /** A stopped store of release 1 with a subscription for each address. */
 async function storeWith(...mails: string[]) {
@@ -34,11 +39,11 @@ const throwsAtBob: Migration = (_, { tables }) => {
 };
 
 describe.each<[string, Migration, string, string[]?]>([
-  ["throws", throwsAtBob, "versionChanged throws after it has read the row [ 1 ] of subs: Error: no plan"],
+  ["throws", throwsAtBob, "versionChanged throws: Error: no plan"],
   [
     "writes a row that does not fit",
     (_, { tables }) => tables.subs.range().map((row) => tables.plans.put({ ...row, id: -1 })),
-    "when it writes the row [ 'ann' ] of plans: WireError",
+    "versionChanged throws: WireError: RowOfPlans.row.id",
   ],
   ["returns a promise", (async () => {}) as unknown as Migration, "versionChanged throws: TypeError"],
   ["is missing", () => {}, "the row [ 0 ] of subs would be deleted, although versionChanged has not read it"],
@@ -52,7 +57,7 @@ describe.each<[string, Migration, string, string[]?]>([
     (_, { tables }) => {
       for (const row of tables.subs.range()) if (row["mail"] !== "bob") tables.plans.put(row);
     },
-    "the row [ 1 ] of subs would be deleted, although versionChanged writes only 2 rows for the 3 of this table",
+    "versionChanged writes only 2 rows for the 3 of subs, which would be deleted",
   ],
   [
     "fills the new table, and forgets the old one",
@@ -110,8 +115,9 @@ test("a trial leaves no timer, work, id or row behind", async () => {
   );
   // The first entry after a start moves the ids to the clock.
   await running.submit({ type: "Subscribe", sub: { id: 0, mail: "ann" } });
+  await running.server.upgrade({ onlyTry: true });
   await running.server.upgrade();
-  expect(ids.slice(2)).toEqual(ids.slice(0, 2));
+  expect([ids.length, ids[3]]).toEqual([4, ids[1]]);
   expect(running.server.serviceStatus()).toMatchObject({ timers: 1, work: [{ waiting: 1 }] });
   expect(await running.counts()).toMatchObject({ plans: 1, invoices: 1 });
 });
@@ -210,7 +216,7 @@ test("a new store of a later version has a backup before its first command", asy
 });
 
 describe("the rollback", () => {
-  test("is refused for a row with a new value, also one that arrives during the trial", async () => {
+  test("is refused for a row with a new value, also one that arrives during the build", async () => {
     const running = await newStore()(rolling());
     await using client = await running.clientOf(2);
     const bill = (id: number, state: string) => client.submit({ type: "Bill", invoice: { id, state, days: 5 } });
@@ -226,12 +232,13 @@ describe("the rollback", () => {
     await running.server.upgrade({ version: 1 });
   });
 
-  test("is refused while a new table has rows", async () => {
+  test("drops the rows of a new table only if the operator accepts that", async () => {
     const running = await newStore()(rolling(() => {}));
     for (const id of [1, 2]) await running.submit({ type: "Subscribe", sub: { id, mail: `u${id}` } });
-    const problem = refused("the row [ 'u1' ] of plans is in a table that version 1 of the schema lacks");
-    await expect(running.server.upgrade({ version: 1, acceptLoss: true })).rejects.toMatchObject(problem);
-    await expect(running.server.upgrade({ version: 1 })).rejects.toThrow("(and 1 more)");
+    const problem = refused("the row [ 'u1' ] of plans would be lost; the row [ 'u2' ] of plans would be lost");
+    await expect(running.server.upgrade({ version: 1 })).rejects.toMatchObject(problem);
+    await running.server.upgrade({ version: 1, acceptLoss: true });
+    expect(await running.counts()).toMatchObject({ subs: 0, plans: 0 });
   });
 
   test.each<[string, Migration]>([
@@ -241,7 +248,7 @@ describe("the rollback", () => {
     const start = newStore();
     const running = await start(rolling(migration));
     await running.submit({ type: "Bill", invoice: { id: 1, state: "Open", days: 7 } });
-    await expect(running.server.upgrade({ version: 1 })).rejects.toMatchObject(refused("days would be lost"));
+    await expect(running.server.upgrade({ version: 1 })).rejects.toMatchObject(refused("days: 5 in place of 7"));
     await running.server.upgrade({ version: 1, acceptLoss: true });
     await running.stop();
     expect(await (await start(release(first))).counts()).toMatchObject({ invoices: 1 });

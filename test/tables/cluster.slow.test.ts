@@ -3,6 +3,7 @@ import { type Server, type ServerReport, startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { copyRows, first, type Migration, type Release, release, second } from "./billing.ts";
@@ -43,6 +44,7 @@ describeWithEtcd("a service's change of version on a cluster", () => {
   });
 
   test("a member that leads again during a rewriting reports its end", async () => {
+    serveOlderVersions();
     useLimits({ rowsRewrittenPerEntryMax: 1 });
     const cluster = await clusterWith(2_000);
     for (const name of NAMES) await cluster.start(name, release(second, { oldestVersion: 1 }));

@@ -1,7 +1,8 @@
 import { httpApi } from "hawser/http";
 import { createServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { edited, first, newStore, postJson, release, second, third } from "./billing.ts";
 
@@ -9,6 +10,9 @@ import { edited, first, newStore, postJson, release, second, third } from "./bil
 
 const refused = (text: string) => ({ code: "ERR_STATE_MACHINE_VERSION", message: expect.stringContaining(text) });
 const rolling = () => release(second, { oldestVersion: 1 });
+
+// The releases of this service have `versionChanged`.
+beforeEach(serveOlderVersions);
 
 describe("waiting work", () => {
   test("of version 1 is done by a release that has retired that version", async () => {

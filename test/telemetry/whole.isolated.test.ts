@@ -18,14 +18,13 @@ import {
 } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
-import { type Passes, service } from "hawser/service";
+import type { Passes } from "hawser/service";
 import { zmtp } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { encodeStoreMessage } from "../../generated/log/codec.ts";
 import type { MetricName } from "../../runtime/telemetry/metrics.ts";
 import { metrics } from "../../runtime/telemetry/metrics.ts";
 import { changed } from "../support/admin-stage.ts";
-import { type AnyTypes, buildService } from "../support/build-service.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { build, clubOf, count, mail, REFUSE, runner, schemaOf, type Types } from "../support/club.ts";
 import { bytes, desk } from "../support/desk.ts";
@@ -453,31 +452,8 @@ test("an archive that is gone shows as a warning", async () => {
 
 test("the rewriting of rows shows until it has ended", async () => {
   Object.assign(limits, { rowsRewrittenPerEntryMax: 1 });
-  const { definition } = await buildService<AnyTypes<"items">>(`
-protocol: items
-doc: Items.
-versions: { 1: { status: draft, packing: byte, doc: First. } }
-frame: { version: u8, tag: u8 }
-types:
-  Item: { doc: An item., struct: { id: { type: u8, example: 1, doc: Its number. } } }
-tables:
-  items: { tag: 1, row: Item, key: [id] }
-messages:
-  query: { Ask: { tag: 1, doc: Asks. } }
-  queryResult: { Told: { tag: 1, doc: Tells. } }
-flows:
-  ask: { ask: Ask, answer: [Told] }
-`);
-  const stateMachine = service(
-    definition,
-    {
-      commands: {},
-      queries: { Ask: () => ({ type: "Told" }) },
-      work: {},
-      versionChanged: (_, { tables }) => [1, 2, 3].map((id) => tables.items.put({ id })),
-    },
-    { version: 2, oldestVersion: 1 },
-  );
+  const built = await build(schemaOf(2));
+  const stateMachine = clubOf(built, {}, { oldestVersion: 1 });
   const watch = new Watch();
   const shown: number[] = [];
   const onReport = ({ type }: { readonly type: string }) => {
@@ -485,6 +461,8 @@ flows:
   };
   const server = await watch.serve({ stateMachine, onReport });
   await server.upgrade({ version: 1 });
+  const changes = [1, 2, 3].map((id) => ({ put: { id, paid: 0, owed: 0 } }));
+  await server.order({ type: "ChangeRows", table: "counts", changes, onlyNew: false }, "ann");
   shown.length = 0;
   await server.upgrade();
   expect(shown).toEqual([1, 0]);
@@ -546,7 +524,7 @@ test("the tables, failures and handlers of a service", async () => {
   expect(watch.telemetry.text()).not.toContain("of a user");
 });
 
-test("a migration that throws shows as a problem", async () => {
+test("a stalled migration that 0.5.0 has begun shows as a problem", async () => {
   const built = await build(schemaOf(2));
   const watch = new Watch();
   let isBroken = false;
@@ -554,7 +532,7 @@ test("a migration that throws shows as a problem", async () => {
     if (isBroken) throw new Error("broken");
     tables.people.put(row);
   };
-  const stateMachine = clubOf(built, { migrations: { 2: { up: { users } } } }, { oldestVersion: 1 });
+  const stateMachine = clubOf(built, { migrations: { 2: { up: { users } } } }, { oldestVersion: 1, hasBatches: true });
   const onReport = (report: ServerReport) => {
     isBroken = report.type === "versionChanged" ? report.version === 2 : isBroken;
   };

@@ -221,8 +221,8 @@ export class VersionChanges {
     member.report({ type: "versionChanged", index, version: to });
     if (to > from && migrator?.runsCode(from, to)) {
       // The next entry carries this one's outcome check, so a replay notices edited code. After the snapshot none is needed.
-      yield* commits.commit();
-      // A failure is reported, and the log still has everything.
+      // If either fails, the version is active all the same, and the log has everything.
+      yield* outcomeOf(commits.commit());
       yield* outcomeOf(snapshots.saveAnswered(index));
     }
     // Older code can start only from a snapshot after the last entry of the newer version.

@@ -78,11 +78,6 @@ export function tooLargeFor(heapBytes: number): string {
   return `the stored state does not fit into Node's heap of ${Math.round(heapBytes / MiB)} MiB: ${RAISE_HEAP}`;
 }
 
-/** The value from which these limits inherit. For the limits of a dry run, it is the one that is active in the log. */
-export function inheritedLimit(active: ReplicatedLimits, name: keyof ReplicatedLimits): number {
-  return Reflect.get(Object.getPrototypeOf(active), name);
-}
-
 /** Whether the leader has lowered a limit below this member's configured value, as it does when its heap is too small. */
 export function isLowered(
   active: ReplicatedLimits & { readonly configured?: ReplicatedLimits },

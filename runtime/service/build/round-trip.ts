@@ -1,12 +1,15 @@
 /** A rollback loses nothing if upgrading again gives the present rows. No rule about `down` or `changed` could show that. */
+
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { existsIn } from "../definition.ts";
 import { isSameValue } from "../messages/same-value.ts";
+import { attempt } from "../messages/service-messages.ts";
 import type { ServiceCode } from "../service-code.ts";
 import type { Database } from "../tables/database.ts";
-import type { Row, StoredTable } from "../tables/stored-table.ts";
+import type { RowText } from "../tables/row-text.ts";
+import { type Row, rowIn, type StoredTable } from "../tables/stored-table.ts";
 import { shown } from "../upgrades/findings.ts";
-import { ACCEPT_LOSS, rowName } from "../upgrades/row-fit.ts";
+import { ACCEPT_LOSS, rewrittenRow, rowName } from "../upgrades/row-fit.ts";
 import type { Draft } from "./draft.ts";
 import { RowFields } from "./row-fields.ts";
 import { TableBuild } from "./table-build.ts";
@@ -40,7 +43,7 @@ export function* lossesOf(rollback: Rollback, context: ApplyContext, watch: (dra
     for (const table of present.stored) {
       if (!written.includes(table) || !existsIn(newer, table.definition)) continue;
       const view = new RowFields(code.definition, table.definition).viewIn(newer);
-      losses.push(...(yield* differences(table, database.counterpartOf(table), view)));
+      losses.push(...(yield* differences(table, database.counterpartOf(table), newer, view)));
     }
     return losses.length === 0
       ? []
@@ -50,7 +53,12 @@ export function* lossesOf(rollback: Rollback, context: ApplyContext, watch: (dra
   }
 }
 
-function* differences(present: StoredTable, again: StoredTable, view: (row: Row) => Row): Work<string[]> {
+function* differences(
+  present: StoredTable,
+  again: StoredTable,
+  version: number,
+  view: (row: Row) => Row,
+): Work<string[]> {
   const examples: string[] = [];
   let count = 0;
   let sharedCount = 0;
@@ -61,10 +69,10 @@ function* differences(present: StoredTable, again: StoredTable, view: (row: Row)
     const other = again.rows.tree.get(key);
     if (other !== undefined) sharedCount += 1;
     if (other === text) return;
-    const row = view(present.decode(text));
-    if (other === undefined) return note(row, () => "would be lost");
-    const changed = view(again.decode(other));
-    const names = Object.keys({ ...row, ...changed }).filter((name) => !isSame(row[name], changed[name]));
+    if (other === undefined) return note(present.decode(text), () => "would be lost");
+    const row = view(rewritten(present, text, version));
+    const changed = view(rewritten(again, other, version));
+    const names = Object.keys({ ...row, ...changed }).filter((name) => !isSameValue(row[name], changed[name]));
     const describe = (name: string) => `${name}: ${shown(changed[name])} in place of ${shown(row[name])}`;
     if (names.length > 0) note(row, () => `would have ${names.map(describe).join(", ")}`);
   });
@@ -77,16 +85,12 @@ function* differences(present: StoredTable, again: StoredTable, view: (row: Row)
   return [examples.join("; ") + (count > EXAMPLES_MAX ? ` (and ${count - EXAMPLES_MAX} more)` : "")];
 }
 
-/** A decoded record has its absent fields as `undefined`, whereas a fallback leaves them out. */
-function isSame(one: unknown, other: unknown): boolean {
-  return isSameValue(one, other) || isSameValue(withoutAbsent(one), withoutAbsent(other));
-}
-
-function withoutAbsent(value: unknown): unknown {
-  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
-  if (Array.isArray(value)) return value.map(withoutAbsent);
-  const present = Object.entries(value).filter(([, part]) => part !== undefined);
-  return Object.fromEntries(present.map(([name, part]) => [name, withoutAbsent(part)]));
+/** The row as the background will store it in this version. Until then it has fallbacks, also where a condition excludes their field. */
+function rewritten(table: StoredTable, text: RowText, version: number): Row {
+  const stored = table.decodeStored(text);
+  const encode = () => table.encode(rewrittenRow(table, stored, version), version);
+  const bytes = stored.version === version ? undefined : attempt(encode);
+  return bytes === undefined ? rowIn(stored.message) : table.decodeBytes(bytes);
 }
 
 const EXAMPLES_MAX = 3;

@@ -5,13 +5,14 @@ import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { existsIn } from "../definition.ts";
 import { rowsLeftIn } from "../old-formats/former-events.ts";
 import { undoProblems } from "../old-formats/undo-checks.ts";
-import { changeProblems, forgottenTables } from "../system/change-checks.ts";
+import { changeProblems } from "../system/change-checks.ts";
 import type { Transactions } from "../transactions/transactions.ts";
 import { Findings } from "../upgrades/findings.ts";
 import { KeyChecks } from "../upgrades/key-checks.ts";
 import { checkFit, checkRounding } from "../upgrades/row-checks.ts";
 import { checkQueuedJobs, storedMessageProblems } from "../upgrades/stored-message-checks.ts";
 import { unreleasedRemovals } from "../upgrades/unreleased-removals.ts";
+import { CarriedRows } from "./carried-rows.ts";
 import { converts } from "./plan.ts";
 import { lossesOf } from "./round-trip.ts";
 import { BuildSpace } from "./space.ts";
@@ -72,11 +73,7 @@ export class ServiceBuild implements StateBuild {
     const { from, to } = this.#input;
     const target = { from: code.schemaVersionOf(from), version: code.schemaVersionOf(to), acceptsLoss };
     const removals = this.#refusesUnreleasedRemovals ? unreleasedRemovals(code.definition, database, target) : [];
-    return [
-      ...changeProblems(this.#present, from, to),
-      ...(acceptsLoss ? [] : forgottenTables(this.#present, from, to)),
-      ...removals,
-    ];
+    return [...changeProblems(this.#present, from, to), ...removals];
   }
 
   *#runChecked(tables: TableBuild, checks: BuildChecks): Work<Problems> {
@@ -90,8 +87,14 @@ export class ServiceBuild implements StateBuild {
     space.watch(draft);
     const findings = new Findings();
     if (to > from && !checks.acceptsLoss) yield* checkRounding(present, code.schemaVersionOf(to), findings);
-    yield* tables.run();
-    const problems = [...findings.texts, ...(yield* this.#rowProblems(tables, checks)), ...(yield* this.#messageProblems(tables, checks))];
+    const carried = to > from && !checks.acceptsLoss ? new CarriedRows(code, draft.database, from, to) : undefined;
+    yield* tables.run(carried);
+    const problems = [
+      ...(carried?.problems() ?? []),
+      ...findings.texts,
+      ...(yield* this.#rowProblems(tables, checks)),
+      ...(yield* this.#messageProblems(tables, checks)),
+    ];
     if (triesUpgrade)
       problems.push(...(yield* lossesOf({ code, present, draft, from, to }, trialContext(), space.watch)));
     if (problems.length === 0) yield* tables.complete();

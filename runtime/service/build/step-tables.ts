@@ -1,6 +1,6 @@
 /** The tables as `versionChanged`, migration steps and `changed` see them during a build. */
 import { existsIn } from "../definition.ts";
-import type { Database, RowMeter } from "../tables/database.ts";
+import type { Database, RowGuard, RowMeter } from "../tables/database.ts";
 import type { Row, StoredTable } from "../tables/stored-table.ts";
 import type { Table } from "../tables/table-types.ts";
 import { RowFields } from "./row-fields.ts";
@@ -91,6 +91,10 @@ export class EarlierTables {
     const names = copy.stored.flatMap(({ definition }) => (existsIn(version, definition) ? [definition.name] : []));
     this.tables = Object.fromEntries(names.map((name) => [name, copy.tables[name] as AnyTable]));
     this.#copy = copy;
+  }
+
+  observe(observer: RowGuard | undefined): void {
+    this.#copy.guard = observer;
   }
 
   /** The tables can be read only within this call. */

@@ -4,7 +4,7 @@ import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
 import { existsIn } from "../definition.ts";
 import type { BuildContext, Context, ServiceCode } from "../service-code.ts";
-import type { Database } from "../tables/database.ts";
+import type { Database, RowGuard } from "../tables/database.ts";
 import { rowIn, type StoredTable } from "../tables/stored-table.ts";
 import { Transactions } from "../transactions/transactions.ts";
 import { lineOfFault } from "../upgrades/findings.ts";
@@ -64,13 +64,16 @@ export class TableBuild {
     return [...visited, ...others].reduce((sum, { rows }) => sum + rows.tree.size, 0);
   }
 
-  *run(): Work {
+  /** `observer` sees what `versionChanged` reads and writes. */
+  *run(observer?: RowGuard): Work {
     const { database } = this.draft;
     const { schemaVersionOf } = this.#code;
     const isNewStore = database.sums.bytes === 0;
     try {
       this.#freezeBefore(schemaVersionOf(this.#from));
+      this.#observe(observer);
       this.#callVersionChanged();
+      this.#observe(undefined);
       // A new store has only the rows that `versionChanged` has written, and cannot take the releases one by one.
       if (isNewStore) this.#usedByVersionChanged.clear();
       for (const [position, stage] of this.#stages.entries()) {
@@ -94,6 +97,11 @@ export class TableBuild {
   #freezeBefore(version: number): void {
     this.#before?.release();
     this.#before = new EarlierTables(this.draft.database, version);
+  }
+
+  #observe(observer: RowGuard | undefined): void {
+    this.draft.database.guard = observer;
+    this.#before?.observe(observer);
   }
 
   #callVersionChanged(): void {

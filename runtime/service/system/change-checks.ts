@@ -1,7 +1,6 @@
 import { existsIn } from "../definition.ts";
 import type { ServiceCode } from "../service-code.ts";
 import type { Transactions } from "../transactions/transactions.ts";
-import { ACCEPT_LOSS, storedRowName } from "../upgrades/row-fit.ts";
 import { migrationStepsOf, versionsBetween } from "./migration-steps.ts";
 
 /** The problems that block a version change, whatever the rows contain. */
@@ -30,23 +29,6 @@ export function changeProblems({ code, database, system }: Transactions, from: n
   if (database.isOnDisk && system.tables.undoLog.stored.bytes > UNDO_BYTES_MAX)
     return [`the change to version ${from} has not yet deleted its undo log: run its code until versionComplete`];
   return to > from ? [] : versionsBetween(code.handlers.migrations, from, to).flatMap((one) => missingDowns(code, one));
-}
-
-/**
- * Finds the rows that an upgrade would delete with their table, although it adds a table and has no code that could move them.
- * In the short form `hawser release` has asked, and each removed table has a step.
- */
-export function forgottenTables({ code, database }: Transactions, from: number, to: number): readonly string[] {
-  const [before, after] = [code.schemaVersionOf(from), code.schemaVersionOf(to)];
-  const addsTable = code.definition.tables.some((table) => !existsIn(before, table) && existsIn(after, table));
-  if (to < from || !addsTable || code.handlers.versionChanged !== undefined) return [];
-  const steps = migrationStepsOf(code, from, to);
-  return database.stored.flatMap((table) => {
-    const isRemoved = existsIn(before, table.definition) && !existsIn(after, table.definition);
-    const first = isRemoved ? table.rows.tree.after(undefined) : undefined;
-    if (first === undefined || steps.some((step) => step.table === table.definition)) return [];
-    return `${storedRowName(table, first[1])} would be deleted: give the table a step that copies or deletes each row; ${ACCEPT_LOSS}`;
-  });
 }
 
 function missingDowns({ handlers, definition }: ServiceCode, version: number): readonly string[] {

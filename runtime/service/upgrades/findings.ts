@@ -23,16 +23,6 @@ export class Findings {
     else known.others += 1;
   }
 
-  /** Counts further cases of a kind, if that kind is listed. */
-  addOthers(kind: string, count: number): void {
-    const known = this.#kinds.get(kind);
-    if (known !== undefined) known.others += count;
-  }
-
-  get isEmpty(): boolean {
-    return this.#kinds.size === 0;
-  }
-
   get texts(): readonly string[] {
     return [...this.#kinds.values()].map(({ text, others }) => (others > 0 ? `${text} (and ${others} more)` : text));
   }

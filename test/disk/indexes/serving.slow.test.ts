@@ -8,6 +8,7 @@ import { problemsOf } from "../../../runtime/server/monitoring/problems.ts";
 import { freePort } from "../../support/child-server.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { HeldBuild } from "../../support/held-build.ts";
+import { serveOlderVersions } from "../../support/older-versions.ts";
 import { describeWithEtcd, newPrefix, startEtcd } from "../../support/real-etcd.ts";
 import { type Build, Project, type Untyped } from "../../support/short-project.ts";
 import { eventually, until } from "../../support/until.ts";
@@ -153,7 +154,8 @@ test("the replay of former code's command completes the index, which does not co
   expect([has(shelf, "indexBlocks"), has(shelf, "handlerStuck")]).toEqual([true, false]);
 });
 
-test("the dry run of a new unique index waits for the index, and a stop ends the wait", async () => {
+test("the build of a new unique index waits for the index, and a stop ends the wait", async () => {
+  serveOlderVersions();
   const { directory, build } = await released(["indexes: {", "indexes: { byPrice: { unique: euros }"]);
   const manual = () => build.service(shelfHandlers, { upgrade: "manual" });
   const shelf = await startShelf(build, directory, new HeldBuild(manual()).options);

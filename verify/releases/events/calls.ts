@@ -97,8 +97,14 @@ export async function retryWithKey(world: World): Promise<void> {
   // A rollback lowers stored answers to the active version.
   const storedIn = Math.min(first.version, deployment.active);
   // A stored answer is never converted.
-  const isConverted = history.editsBetween("TipResult", Math.min(storedIn, release), Math.max(first.version, release)).some(({ by }) => by);
-  if (isConverted || isApart(history, "TipResult", storedIn, release) || isTooRich(history, "TipResult", stored, release))
+  const isConverted = history
+    .editsBetween("TipResult", Math.min(storedIn, release), Math.max(first.version, release))
+    .some(({ by }) => by);
+  if (
+    isConverted ||
+    isApart(history, "TipResult", storedIn, release) ||
+    isTooRich(history, "TipResult", stored, release)
+  )
     refusals.push("Unreadable");
   const outcome = await send(world, caller, "Tip", first.args, first.key, PATIENCE_MS);
   if (judge(world, "TipResult", outcome, stored, release, refusals)) world.checked.push("retries");

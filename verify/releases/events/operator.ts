@@ -1,8 +1,8 @@
-import { checkKeptState } from "./kept-state.ts";
 import { dropsUsedField, needsStop, oldestServed, rollbackObstacle, upgradeObstacle } from "../world/reasons.ts";
 import type { Code, Reply } from "../world/server-process.ts";
 import { Violation } from "../world/violation.ts";
 import { eventually, type World } from "../world/world.ts";
+import { checkKeptState } from "./kept-state.ts";
 import { exportRows } from "./rows.ts";
 
 /** Deploys the active release or a later one, and sometimes skips releases. */

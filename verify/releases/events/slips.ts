@@ -1,5 +1,5 @@
 /** Deploys code with an ordinary mistake. The mistake must not reach the data. */
-import { checkKeptState } from "./kept-state.ts";
+
 import { join } from "node:path";
 import { type Edit, migrates } from "../history/edits.ts";
 import type { Fact } from "../history/forms.ts";
@@ -13,6 +13,7 @@ import type { Code } from "../world/server-process.ts";
 import { Violation } from "../world/violation.ts";
 import { PATIENCE_MS, type World } from "../world/world.ts";
 import { checkedCall, describe } from "./calls.ts";
+import { checkKeptState } from "./kept-state.ts";
 import { deploy, finishRewrite, prepareChange, restart, stop } from "./operator.ts";
 import { randomFacts } from "./random-facts.ts";
 import { exportRows } from "./rows.ts";
@@ -75,7 +76,10 @@ export async function rollBackWithLoss(world: World): Promise<void> {
   const error = await deployment.rollBack({ ...code, fault });
   world.log(`--roll-back with ${JSON.stringify(fault)} -> ${error?.text}`);
   if (error?.code !== "ERR_STATE_MACHINE_VERSION")
-    throw new Violation("lossless rollbacks", `a down that deletes a row is not refused: ${error?.text ?? "it has passed"}`);
+    throw new Violation(
+      "lossless rollbacks",
+      `a down that deletes a row is not refused: ${error?.text ?? "it has passed"}`,
+    );
   await restartUnchanged(world);
   world.checked.push("refused lossy rollbacks");
 }

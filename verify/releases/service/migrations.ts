@@ -72,7 +72,10 @@ function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[
   }
   if (source === target) {
     const choice = table === "orders" && history.plan.skipsChanged && { changed: { orders: "skip" } };
-    const steps = { up: styled(withFault(site, up, fault), style), down: (row: Fields) => (isDeleted(row) ? null : down(row)) };
+    const steps = {
+      up: styled(withFault(site, up, fault), style),
+      down: (row: Fields) => (isDeleted(row) ? null : down(row)),
+    };
     return [{ name, table: source, fills, steps: { ...steps, ...choice } }];
   }
 

@@ -1,5 +1,5 @@
 /** The only reasons for which the service may refuse. Without them, a service that refuses everything would pass. */
-import type { Code } from "./server-process.ts";
+
 import { type Edit, migrates, movesRows, reshapes } from "../history/edits.ts";
 import type { Fields } from "../history/forms.ts";
 import type { History } from "../history/history.ts";
@@ -7,6 +7,7 @@ import { REFUSED_AMOUNT, records, rowOf, slotNamed, type Table, tables } from ".
 import { commands } from "../service/shop.ts";
 import type { Caller } from "./callers.ts";
 import type { Answer } from "./reference.ts";
+import type { Code } from "./server-process.ts";
 import type { World } from "./world.ts";
 
 /** Whether a message has a field between two releases for which the author has written no way across. */
