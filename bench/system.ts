@@ -5,7 +5,8 @@ import { chosen, readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
 import { KEPT, type MigrationMeasurements, type RetainedMeasurements } from "./show/system.ts";
 
-const parts = [...KEPT, "migration", "rollback"] as const;
+const MIGRATIONS = ["migration", "migration on disk"] as const;
+const parts = [...KEPT, ...MIGRATIONS] as const;
 const options = readOptions({
   items: "other numbers than 100000 system rows, and 1000000 rows in a migration",
   only: `some of: ${parts.join(",")}`,
@@ -14,13 +15,13 @@ const { quick, items = quick ? "10000" : undefined, only } = options;
 const wanted = chosen(only, parts);
 const measureAll = <Measurements>(part: string, usual: string) =>
   (items ?? usual).split(",").flatMap((count) => measure<Measurements>(part, count));
-// A rollback needs the migration before it, and measures that too.
-const change = (["rollback", "migration"] as const).find((part) => wanted.includes(part));
 report("system", {
   kept: KEPT.filter((part) => wanted.includes(part)).flatMap((part) =>
     measureAll<RetainedMeasurements>(part, "100000"),
   ),
-  migrations: change === undefined ? [] : measureAll<MigrationMeasurements>(change, "1000000"),
+  migrations: MIGRATIONS.filter((part) => wanted.includes(part)).flatMap((part) =>
+    measureAll<MigrationMeasurements>(part, "1000000"),
+  ),
 });
 
 function measure<Measurements>(part: string, count: string): readonly Measurements[] {

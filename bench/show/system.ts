@@ -18,21 +18,20 @@ export interface RetainedMeasurements {
 }
 
 export interface MigrationMeasurements {
-  readonly way: "forwards" | "back";
+  readonly change: "no change" | "upgrade" | "rollback";
+  readonly storage: "memory" | "disk";
   readonly rows: number;
+  readonly cpuSeconds: number;
   readonly seconds: number;
-  /** How long a command on another table waits for its answer. */
-  readonly waitP99Ms: number;
-  readonly waitMaxMs: number;
   readonly turnMaxMs: number;
 }
 
 export const system: Show<SystemMeasurements> = {
   result({ kept, migrations }) {
-    const last = migrations.findLast(({ way }) => way === "forwards");
+    const last = migrations.find(({ change }) => change === "upgrade");
     if (last === undefined)
       return `a system row takes at most ${count(Math.max(...kept.map((one) => one.heapBytes)))} bytes`;
-    return `while ${count(last.rows)} rows get a new key, a command on another table waits at most ${count(last.waitMaxMs)} ms`;
+    return `a start that gives ${count(last.rows)} rows a new key takes ${tenths(last.cpuSeconds)} s of processor time`;
   },
   details: ({ kept, migrations }) =>
     [
@@ -41,11 +40,12 @@ export const system: Show<SystemMeasurements> = {
         kept.map((one) => [one.what, count(one.items), tenths(one.addUs), count(one.heapBytes), tenths(one.restartUs)]),
       ),
       table(
-        ["migration", "rows", "seconds", "a command waits: p99, ms", "at most, ms", "longest turn, ms"],
+        ["change", "state", "rows", "processor, s", "clock, s", "longest turn, ms"],
         migrations.map((one) => [
-          one.way,
+          one.change,
+          one.storage,
           count(one.rows),
-          ...[one.seconds, one.waitP99Ms, one.waitMaxMs, one.turnMaxMs].map(tenths),
+          ...[one.cpuSeconds, one.seconds, one.turnMaxMs].map(tenths),
         ]),
       ),
     ].join("\n\n"),

@@ -1,9 +1,9 @@
 import type { StateMachine } from "hawser/server";
-import { service } from "hawser/service";
-import { definition } from "./generated/service.ts";
+import { type Migrations, service } from "hawser/service";
+import { definition, type Types } from "./generated/service.ts";
 
-/** A service whose timers always throw, and whose jobs have one attempt. */
-export function club(): StateMachine {
+/** A service whose timers always throw, and whose jobs have one attempt. Version 2 gives the members another key. */
+export function club(version: 1 | 2 = 2): StateMachine {
   return service(
     definition,
     {
@@ -20,10 +20,6 @@ export function club(): StateMachine {
           }
           return { type: "Done" };
         },
-        Raise(_, { tables }) {
-          tables.counters.put({ id: 0, value: (tables.counters.get(0)?.value ?? 0) + 1 });
-          return { type: "Done" };
-        },
       },
       timers: {
         reminder() {
@@ -31,13 +27,15 @@ export function club(): StateMachine {
         },
       },
       work: { Mail: { attemptsMax: 1 } },
-      migrations: {
-        2: {
-          up: { byNumber: (member, { tables }) => tables.byMail.put(member) },
-          down: { byMail: (member, { tables }) => tables.byNumber.put(member) },
-        },
-      },
+      ...(version === 2 && { migrations }),
     },
-    { oldestVersion: 1 },
+    { version, oldestVersion: 1, schemaVersionOf: (one) => one },
   );
 }
+
+const migrations: Migrations<Types> = {
+  2: {
+    up: { byNumber: (member, { tables }) => tables.byMail.put(member) },
+    down: { byMail: (member, { tables }) => tables.byNumber.put(member) },
+  },
+};

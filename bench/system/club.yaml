@@ -12,7 +12,6 @@ types:
   Id: { type: u53, example: 1, doc: "A number." }
   Name: { type: string<u8>, example: member-1, doc: "A name." }
   Member: { doc: "One person.", struct: { id: Id, mail: Name, name: Name } }
-  Counter: { doc: "A number that a command raises.", struct: { id: Id, value: Id } }
 
   Kind:
     doc: What to add.
@@ -27,7 +26,6 @@ types:
 tables:
   byNumber: { tag: 1, row: Member, key: [id], removed: 2 }
   byMail: { tag: 2, row: Member, key: [mail], since: 2 }
-  counters: { tag: 3, row: Counter, key: [id] }
 
 timers:
   reminder: Id
@@ -35,7 +33,6 @@ timers:
 messages:
   command:
     Add: { tag: 1, doc: "Adds items with these numbers.", fields: { kind: Kind, first: Id, count: Id } }
-    Raise: { tag: 2, doc: "Changes a row of a table that no migration touches." }
   result:
     Done: { tag: 1, doc: "The command is applied." }
   work:
@@ -45,5 +42,4 @@ messages:
 
 flows:
   add: { ask: Add, answer: [Done] }
-  raise: { ask: Raise, answer: [Done] }
   mail: { ask: Mail, answer: [Sent] }

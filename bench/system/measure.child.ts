@@ -4,10 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "hawser/client";
-import { type Server, startServer } from "hawser/server";
+import { createServer, type ServerOptions, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { createMemoryTransport } from "hawser/transport/memory";
-import { percentile } from "../measure.ts";
+import { checkServerOptions } from "../../runtime/server/options.ts";
+import { Server } from "../../runtime/server/server.ts";
 import type { MigrationMeasurements, RetainedMeasurements } from "../show/system.ts";
 import { cpuMsOf, heapBytes, longestPauseMs } from "../turns.ts";
 import { club } from "./club.ts";
@@ -24,6 +25,7 @@ const KINDS = {
 
 const [part = "", itemsText] = process.argv.slice(2);
 const items = Number(itemsText);
+const stateStorage = part === "migration on disk" ? "disk" : "memory";
 const directory = mkdtempSync(join(tmpdir(), "hawser-bench-"));
 const transport = createMemoryTransport();
 const address = "memory://club";
@@ -59,35 +61,42 @@ async function keep(what: keyof typeof KINDS): Promise<RetainedMeasurements> {
   };
 }
 
+/** Deploys version 2 as an operator does, and then rolls back as `--roll-back` does. */
 async function migrate(): Promise<readonly MigrationMeasurements[]> {
-  await using server = await start();
-  await server.upgrade({ version: 1 });
+  const old = await start(1);
   await add("Member", () => true);
-  return [await change(server, 2), ...(part === "rollback" ? [await change(server, 1)] : [])];
+  await old.snapshot();
+  await old.stop();
+  const measurements = [await startOf("no change", 1), await startOf("upgrade", 2)];
+  await using server = new Server({ ...checkServerOptions(optionsOf(2)), onlyRollsBack: true });
+  await server.start();
+  return [...measurements, await measured("rollback", () => server.upgrade({ version: 1 }))];
 }
 
-async function change(server: Server, version: number): Promise<MigrationMeasurements> {
-  await using client = await connect(clientOptions);
-  const waits: number[] = [];
-  const began = performance.now();
-  let isChanging = true;
-  const changing = longestPauseMs(() => server.upgrade({ version })).finally(() => {
-    isChanging = false;
+async function startOf(change: MigrationMeasurements["change"], version: 1 | 2): Promise<MigrationMeasurements> {
+  const server = createServer(optionsOf(version));
+  const measurements = await measured(change, async () => {
+    await server.start();
+    await using client = await connect(clientOptions);
+    await client.submit({ type: "Add", kind: "Member", first: 0, count: 0 });
   });
-  while (isChanging) {
-    const sentAt = performance.now();
-    await client.submit({ type: "Raise" });
-    waits.push(performance.now() - sentAt);
-    await sleep(2);
-  }
-  return {
-    way: version === 2 ? "forwards" : "back",
-    rows: items,
-    seconds: (performance.now() - began) / 1_000,
-    waitP99Ms: percentile(waits, 0.99),
-    waitMaxMs: Math.max(...waits),
-    turnMaxMs: await changing,
-  };
+  await server.upgrade();
+  await server.snapshot();
+  await server.stop();
+  return measurements;
+}
+
+async function measured(
+  change: MigrationMeasurements["change"],
+  run: () => Promise<unknown>,
+): Promise<MigrationMeasurements> {
+  const began = performance.now();
+  let turnMaxMs = 0;
+  const cpuMs = await cpuMsOf(async () => {
+    turnMaxMs = await longestPauseMs(run);
+  });
+  const seconds = (performance.now() - began) / 1_000;
+  return { change, storage: stateStorage, rows: items, cpuSeconds: cpuMs / 1_000, seconds, turnMaxMs };
 }
 
 /** `hasArrived` says whether so many items are in their table. */
@@ -99,8 +108,12 @@ async function add(kind: Kind, hasArrived: (count: number) => boolean): Promise<
   }
 }
 
-async function start(): Promise<Server> {
+function start(version: 1 | 2 = 2): Promise<Server> {
+  return startServer(optionsOf(version));
+}
+
+function optionsOf(version: 1 | 2): ServerOptions {
   const quiet = { snapshotEntries: 1e9, snapshotBytes: 2 ** 40, snapshotAtStop: false, onReport() {} };
   const engine = lmdbEngine({ directory });
-  return startServer({ memberId: "a", address, transport, engine, stateMachine: club(), ...quiet });
+  return { memberId: "a", address, transport, engine, stateMachine: club(version), stateStorage, ...quiet };
 }

@@ -1,3 +1,4 @@
+import { readFile } from "node:fs/promises";
 import { dirname, relative, resolve, sep } from "node:path";
 import type { SchemaState } from "../../codegen/evolution/compare-schemas.ts";
 import type { SchemaText } from "../../codegen/evolution/finding-diagnostics.ts";

@@ -150,11 +150,7 @@ test("timers that the migration has changed are closed, and get their former sta
   };
   const tick: NonNullable<Own["timers"]>["tick"] = (key, { tables, dueAtUnixMs }) =>
     tables.counts.put(count(tables.counts.size + 1, { paid: key, owed: dueAtUnixMs - START }));
-  const club = await begin(
-    built,
-    { migrations: { 2: { up: { users: moving } } }, timers: { tick } },
-    IN_BATCHES,
-  );
+  const club = await begin(built, { migrations: { 2: { up: { users: moving } } }, timers: { tick } }, IN_BATCHES);
   const { machine, run, rows, timers } = club;
   await run(({ tables, timers }) => {
     for (const id of IDS) tables.users.put({ id, mail: `m${id}` });

@@ -1,7 +1,7 @@
 import { limits } from "hawser/server";
 import type { JobHandler } from "hawser/service";
 import { describe, expect, test } from "vitest";
-import { begin, build, count, DAY_MS, mail, type Context, type Own, schemaOf, type Types } from "../support/club.ts";
+import { begin, build, type Context, count, DAY_MS, mail, type Own, schemaOf, type Types } from "../support/club.ts";
 import { jobId } from "./job-ids.ts";
 
 const built = await build(schemaOf(1));

@@ -122,7 +122,9 @@ describe("the build refuses", () => {
     const { machine, run } = await club({ migrations: { 2: { up, down: { ...down, counts } } } }, []);
     await machine.upgrade(2);
     await run(({ tables }) => tables.counts.put(count(1, { note: "dear" })));
-    await expect(machine.upgrade(1)).rejects.toThrow("the row [ 1 ] of counts would have note: undefined in place of 'dear'");
+    await expect(machine.upgrade(1)).rejects.toThrow(
+      "the row [ 1 ] of counts would have note: undefined in place of 'dear'",
+    );
     await machine.upgrade(1, { acceptLoss: true });
   });
 
@@ -131,7 +133,9 @@ describe("the build refuses", () => {
     for (const mends of [false, true]) {
       const passes: Passes<Types> = {
         ...up,
-        ...(mends && { counts: (row, { tables }) => tables.counts.put({ ...row, mail: `m${row["id"]}`, note: undefined }) }),
+        ...(mends && {
+          counts: (row, { tables }) => tables.counts.put({ ...row, mail: `m${row["id"]}`, note: undefined }),
+        }),
       };
       const { machine, run } = await begin(later, { migrations: { 2: { up: passes } } });
       await run(({ tables }) => [1, 2].map((id) => tables.counts.put(count(id, { mail: "a" }))));

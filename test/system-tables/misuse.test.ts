@@ -159,11 +159,13 @@ test("a timer or a family that the schema lacks is named", () => {
   expect(() => messages.codec("serverRequest")).toThrow(saying("TypeError", "serverRequest"));
 });
 
-
 test("a row with a version is not imported while a migration that 0.5.0 has begun converts its table", async () => {
   const own: Own = { migrations: { 2: { up: { counts() {} } } } };
   const options = { codec: built.clientCodec(1), version: 1, limits: { rowsRewrittenPerEntryMax: 1 }, twin: false };
-  const { machine, log, begun } = beginTest(() => clubOf(built, own, { oldestVersion: 1, hasBatches: true }), options as never);
+  const { machine, log, begun } = beginTest(
+    () => clubOf(built, own, { oldestVersion: 1, hasBatches: true }),
+    options as never,
+  );
   await begun;
   const put = (ids: readonly number[]) =>
     log.order({
@@ -212,4 +214,3 @@ test("a cron expression whose last time has passed in its zone, but not in UTC, 
   await run(({ timers }) => timers.tick.repeat(2, { cron: "0 0 0 1 1 * 2030", zone }));
   expect(timers()).toMatchObject([{ key: 1 }]);
 });
-

@@ -8,8 +8,12 @@ import { serve, TOKEN } from "./served-club.ts";
 
 type Step = NonNullable<Passes<Types>["users"]>;
 
-// The counts keep their fields, so their step may leave them as they are.
-const built = await build(schemaOf(2).replace(/, note: .*ignorable: true }/, ""));
+// The counts keep their fields and no data is removed, so their step may leave them as they are.
+const built = await build(
+  schemaOf(2)
+    .replace(/, note: .*ignorable: true }/, "")
+    .replace(", removed: 2", ""),
+);
 const users: Step = (row, { tables }) => tables.people.put(row);
 
 async function served(own: Own, length: number, more = {}) {

@@ -28,6 +28,7 @@ describeWithEtcd("a service's change of version on a cluster", () => {
   });
 
   test("the next leader ends a rewriting, and only then does an upgrade report success", async () => {
+    serveOlderVersions();
     useLimits({ rowsRewrittenPerEntryMax: 1 });
     const cluster = await clusterWith(60);
     for (const name of NAMES) await cluster.start(name, release(second, { oldestVersion: 1 }));

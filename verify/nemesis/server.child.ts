@@ -1,7 +1,9 @@
 /** One server of the nemesis, with its settings as its argument. It is started like a user's, by `run`. */
 
+import type { Server } from "hawser/server";
 import { limits } from "hawser/server";
 import type { ServiceDefinition } from "hawser/service";
+import { withBatchedMigrations } from "../shared/batched-migrations.ts";
 import { hasConversion } from "./code-under-test.ts";
 import { appOptions } from "./features/app.ts";
 import { PLANNED_FAULT } from "./features/faulty-handlers.ts";
@@ -50,7 +52,11 @@ export async function serve(
   });
   if (release === "new" && hasConversion()) sections["conversions"] = convertRegisters();
   // `service` refuses the start if a handler is missing.
-  await run(service(sections as unknown as Handlers, { upgrade: "manual" }), {
+  const machine = service(sections as unknown as Handlers, { upgrade: "manual" });
+  let server: Server | undefined;
+  // The nemesis begins each change itself, so that calls and faults meet it. Only a migration in batches can stall.
+  const stalls = () => Array.from(server?.inspect()?.rows("switches") ?? []).some(({ n }) => n !== 0);
+  const running = await run(withBatchedMigrations(machine, stalls), {
     ...appOptions,
     snapshotEntries,
     args: [],
@@ -61,5 +67,6 @@ export async function serve(
       tell({ type: "trouble", text: `a handler has thrown ${report.error}` });
     },
   });
+  server = running.server;
   tell({ type: "serving" });
 }

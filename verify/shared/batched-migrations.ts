@@ -3,9 +3,12 @@ import type { StateMachine } from "../../runtime/protocol/replicated/state-machi
 
 /**
  * Lets the leader of a service serve the version before a migration, and begin that as 0.5.0 did: in batches, though without
- * its dry run. hawser must still replay, finish and cancel those.
+ * its dry run. hawser must still replay, finish and cancel those. Unless `isBatched`, a change is built as usual.
  */
-export function withBatchedMigrations<Machine extends StateMachine>(machine: Machine): Machine {
+export function withBatchedMigrations<Machine extends StateMachine>(
+  machine: Machine,
+  isBatched: () => boolean = () => true,
+): Machine {
   const migrator = migratorOf(machine) as Migrator;
   const { system } = migrator;
   const { follow, needsBuild, build } = Object.getPrototypeOf(migrator) as Migrator;
@@ -28,7 +31,8 @@ export function withBatchedMigrations<Machine extends StateMachine>(machine: Mac
     };
   };
   // The record of the log takes this mode too.
-  system.modeOf = (to) => modeOf(to) ?? (needsBuild.call(migrator, log.version, to) ? ("Ordered" as never) : undefined);
+  system.modeOf = (to) =>
+    modeOf(to) ?? (needsBuild.call(migrator, log.version, to) && isBatched() ? ("Ordered" as never) : undefined);
   return servingOlder(machine);
 }
 

@@ -24,9 +24,9 @@ const bugs: readonly Mutation[] = [
   },
   {
     name: "copy-not-released",
-    doc: "the dry run of migration steps keeps its scratch stores",
-    file: "../service/system/step-dry-run.ts",
-    original: "this.#tried.database.release();",
+    doc: "the draft of a new version keeps its scratch stores",
+    file: "../service/build/draft.ts",
+    original: "this.database.release();",
     mutated: "",
   },
 ];
