@@ -63,6 +63,7 @@ export class WatchdogThread implements InspectorEntries {
   /** The error of an interrupted call. The handler may still return, just before the termination. */
   #fault: unknown;
   #postponements = 0;
+  #isInBatch = false;
 
   constructor() {
     const failed = (error: unknown) => {
@@ -121,13 +122,28 @@ export class WatchdogThread implements InspectorEntries {
     if (this.#call !== undefined || this.#inspector?.url() !== undefined) return Reflect.apply(run, holder, args);
     this.#call = call;
     this.#owner = owner;
-    if (call.isInterruptible && this.#inspector !== undefined) return this.#interruptibly({ run, holder, args });
+    if (call.isInterruptible && this.#inspector !== undefined && !this.#isInBatch)
+      return this.#interruptibly({ run, holder, args });
     this.#shared.begin(call);
     try {
       return Reflect.apply(run, holder, args);
     } finally {
       if (this.#shared.end()) this.#receiveFindings();
       this.#call = this.#owner = undefined;
+    }
+  }
+
+  /** An evaluation of the inspector takes twenty times as long as a migration step, so the calls of a batch share one. */
+  batch(calls: () => void): void {
+    if (this.#inspector === undefined || this.#call !== undefined || this.isDebugged) {
+      calls();
+      return;
+    }
+    this.#isInBatch = true;
+    try {
+      this.#interruptibly({ run: calls, holder: undefined, args: [] });
+    } finally {
+      this.#isInBatch = false;
     }
   }
 
@@ -171,13 +187,15 @@ export class WatchdogThread implements InspectorEntries {
 
   enter(): void {
     const { run, holder, args } = this.#invocation as Invocation;
-    this.#shared.begin(this.#call as WatchedCall);
+    // Each call of a batch is watched by itself.
+    const call = this.#call;
+    if (call !== undefined) this.#shared.begin(call);
     try {
       this.#outcome = { value: Reflect.apply(run, holder, args) };
     } catch (error) {
       this.#outcome = { error };
     }
-    if (this.#shared.end()) this.#receiveFindings();
+    if (call !== undefined && this.#shared.end()) this.#receiveFindings();
     this.#invocation = undefined;
   }
 
@@ -254,7 +272,7 @@ export function loadInspector(): Inspector | undefined {
 }
 
 /** Copies of hawser share the thread, so a change to the class or its messages needs another number here. */
-const KEY = "hawser.watchdog.3";
+const KEY = "hawser.watchdog.4";
 export const ENTRIES: string = `globalThis[Symbol.for("${KEY}")]`;
 const ENTER = { expression: `${ENTRIES}.enter()` };
 

@@ -74,7 +74,7 @@ export class StepRun {
   call(key: TreeKey, walked: RowText, context: BuildContext): void {
     const { table, counts } = this;
     const { database } = this.#draft;
-    const { rebuilds, name } = this.#step;
+    const { rebuilds } = this.#step;
     // An earlier call may have changed a row of a table that keeps its fields.
     const text = rebuilds ? walked : table.rows.get(key);
     if (text === undefined) return;
@@ -89,16 +89,19 @@ export class StepRun {
       this.#calls.followChanges(context, this.#demandChoice);
       database.rethrowClosed();
     } catch (thrown) {
-      const cause = database.forgetClosed() ?? thrown;
-      throw new Error(stepFailureStart(name, storedRowName(table, text)) + textOfThrown(cause) + lineOfFault(cause), {
-        cause,
-      });
+      throw this.failure(text, thrown);
     } finally {
       this.own = undefined;
       database.guard = undefined;
     }
     counts.rowsRead += 1;
     if (database.changeCount > changeCount) counts.rowsChanged += 1;
+  }
+
+  failure(text: RowText, thrown: unknown): Error {
+    const cause = this.#draft.database.forgetClosed() ?? thrown;
+    const start = stepFailureStart(this.#step.name, storedRowName(this.table, text));
+    return new Error(start + textOfThrown(cause) + lineOfFault(cause), { cause });
   }
 
   /** The row as the previous release has stored it. */

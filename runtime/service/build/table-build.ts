@@ -69,6 +69,7 @@ export class TableBuild {
     const { database } = this.draft;
     const { schemaVersionOf } = this.#code;
     const isNewStore = database.sums.bytes === 0;
+    if (this.#stages.some(({ steps }) => steps.length > 0)) this.#prepareNewTables();
     try {
       this.#freezeBefore(schemaVersionOf(this.#from));
       this.#observe(observer);
@@ -92,6 +93,13 @@ export class TableBuild {
     const { definition, schemaVersionOf } = this.#code;
     if (converts(definition, schemaVersionOf(this.#from), schemaVersionOf(this.#to))) yield* this.#convertJobs();
     yield* this.draft.settle();
+  }
+
+  /** On disk, the rows of a table with trees of its own are written once. All others are copied at the end. */
+  #prepareNewTables(): void {
+    const from = this.#code.schemaVersionOf(this.#from);
+    for (const table of this.draft.database.stored)
+      if (!existsIn(from, table.definition) && table.rows.tree.size === 0) this.draft.empty(table);
   }
 
   #freezeBefore(version: number): void {
@@ -134,7 +142,12 @@ export class TableBuild {
       this.#awaited.delete(name);
       this.#inProgress = step.rebuilds ? { name, table: tableInProgress(database, run) } : undefined;
       if (!step.isImplicit) this.steps.push(run.counts);
-      yield* this.#inBatches(run.rows(), context, tables, ([key, text], own) => run.call(key, text, own));
+      try {
+        yield* this.#inBatches(run.rows(), context, tables, ([key, text], own) => run.call(key, text, own));
+      } catch (error) {
+        // A call that was interrupted has not named its row.
+        throw run.own === undefined ? error : run.failure(run.own.text, error);
+      }
       this.#inProgress = undefined;
     }
   }
@@ -236,7 +249,7 @@ export class TableBuild {
     before.during(() =>
       this.#calls.run(context, (plain) => {
         const own = { ...plain, tables: tables as Context["tables"], before: before.tables as Context["tables"] };
-        body(own);
+        this.#calls.runner.batch(() => body(own));
         this.#calls.followChanges(own);
       }),
     );
