@@ -18,7 +18,7 @@ export interface RetainedMeasurements {
 }
 
 export interface MigrationMeasurements {
-  readonly change: "no change" | "upgrade" | "rollback";
+  readonly change: "no change" | "upgrade";
   readonly storage: "memory" | "disk";
   readonly rows: number;
   readonly cpuSeconds: number;

@@ -29,13 +29,10 @@ export function club(version: 1 | 2 = 2): StateMachine {
       work: { Mail: { attemptsMax: 1 } },
       ...(version === 2 && { migrations }),
     },
-    { version, oldestVersion: 1, schemaVersionOf: (one) => one },
+    { version, schemaVersionOf: (one) => one },
   );
 }
 
 const migrations: Migrations<Types> = {
-  2: {
-    up: { byNumber: (member, { tables }) => tables.byMail.put(member) },
-    down: { byMail: (member, { tables }) => tables.byNumber.put(member) },
-  },
+  2: { up: { byNumber: (member, { tables }) => tables.byMail.put(member) } },
 };

@@ -4,11 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "hawser/client";
-import { createServer, type ServerOptions, startServer } from "hawser/server";
+import { createServer, type Server, type ServerOptions, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { createMemoryTransport } from "hawser/transport/memory";
-import { checkServerOptions } from "../../runtime/server/options.ts";
-import { Server } from "../../runtime/server/server.ts";
 import type { MigrationMeasurements, RetainedMeasurements } from "../show/system.ts";
 import { cpuMsOf, heapBytes, longestPauseMs } from "../turns.ts";
 import { club } from "./club.ts";
@@ -61,41 +59,29 @@ async function keep(what: keyof typeof KINDS): Promise<RetainedMeasurements> {
   };
 }
 
-/** Deploys version 2 as an operator does, and then rolls back as `--roll-back` does. */
+/** Deploys version 2 as an operator does. */
 async function migrate(): Promise<readonly MigrationMeasurements[]> {
   const old = await start(1);
   await add("Member", () => true);
   await old.snapshot();
   await old.stop();
-  const measurements = [await startOf("no change", 1), await startOf("upgrade", 2)];
-  await using server = new Server({ ...checkServerOptions(optionsOf(2)), onlyRollsBack: true });
-  await server.start();
-  return [...measurements, await measured("rollback", () => server.upgrade({ version: 1 }))];
+  return [await startOf("no change", 1), await startOf("upgrade", 2)];
 }
 
 async function startOf(change: MigrationMeasurements["change"], version: 1 | 2): Promise<MigrationMeasurements> {
-  const server = createServer(optionsOf(version));
-  const measurements = await measured(change, async () => {
-    await server.start();
-    await using client = await connect(clientOptions);
-    await client.submit({ type: "Add", kind: "Member", first: 0, count: 0 });
-  });
-  await server.upgrade();
-  await server.snapshot();
-  await server.stop();
-  return measurements;
-}
-
-async function measured(
-  change: MigrationMeasurements["change"],
-  run: () => Promise<unknown>,
-): Promise<MigrationMeasurements> {
+  await using server = createServer(optionsOf(version));
   const began = performance.now();
   let turnMaxMs = 0;
   const cpuMs = await cpuMsOf(async () => {
-    turnMaxMs = await longestPauseMs(run);
+    turnMaxMs = await longestPauseMs(async () => {
+      await server.start();
+      await using client = await connect(clientOptions);
+      await client.submit({ type: "Add", kind: "Member", first: 0, count: 0 });
+    });
   });
   const seconds = (performance.now() - began) / 1_000;
+  // Code of the next version could not replay that command.
+  if (version === 1) await server.snapshot();
   return { change, storage: stateStorage, rows: items, cpuSeconds: cpuMs / 1_000, seconds, turnMaxMs };
 }
 

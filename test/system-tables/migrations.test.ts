@@ -57,6 +57,7 @@ test("a pass gets each row once, with an id of its own, and changed sees only wh
     changed: { counts: ({ row }, { work }) => work.inOrder("feed", mail(row["id"])) },
     migrations: {
       2: {
+        changed: { counts: "run" },
         up: {
           ...up,
           counts: (row, { tables, id }) =>

@@ -107,7 +107,9 @@ export class VersionChanges {
     const ignoresSilent = call.isOffline || (isCallOff && this.#modeOf(version) === "Undo");
     refuseUnless(ignoresSilent ? { ...roll, silent: [] } : roll, change);
     if (call.version === undefined) refuseNewer(yield* notes.read(), member.memberIds, version);
+    const { role } = member;
     const upgraded = yield* this.#activate({ to: version, acceptsLoss });
+    if (member.role !== role && member.replicated.isRewriting) throw new UnavailableError(LOST_IN_REWRITE);
     const thrown = this.#thrown?.index === upgraded.index ? this.#thrown : undefined;
     const problems = thrown ? [`versionChanged has thrown: ${textOfThrown(thrown.error)}`] : yield* this.#outcome();
     // The old code refuses this code's entries, so no timer or expiry may write one after the archive's last snapshot.
@@ -347,8 +349,7 @@ export class VersionChanges {
     const member = this.#member;
     const { role, replicated } = member;
     yield* until(() => !replicated.isRewriting || member.role !== role || member.isStopping || givesUp());
-    if (replicated.isRewriting && !givesUp())
-      throw new UnavailableError("this member has stopped leading while rows are being rewritten; ask the next leader");
+    if (replicated.isRewriting && !givesUp()) throw new UnavailableError(LOST_IN_REWRITE);
   }
 
   /** Waits for the end of the rewriting, reports it once, and returns the problems that remain. */
@@ -408,3 +409,5 @@ function isFailedBatch(effect: StateEffect): boolean {
 function errorOf({ text, cause }: Refusal): EngineError {
   return new EngineError("ERR_STATE_MACHINE_VERSION", text, cause === undefined ? undefined : { cause });
 }
+
+const LOST_IN_REWRITE = "this member has stopped leading while rows are being rewritten; ask the next leader";

@@ -8,7 +8,6 @@ import type {
 import { checkKeys } from "../../shell/check-options.ts";
 import type { ServiceDefinition } from "../definition.ts";
 import { type Budget, completeBudget, DEFAULT_BUDGET } from "./budget.ts";
-import type { EnteredCall } from "./handler-runner.ts";
 import { HandlerWarnings } from "./handler-warnings.ts";
 import { RecentCalls } from "./recent-calls.ts";
 
@@ -31,8 +30,6 @@ export class HandlerTable {
   supervisor: CallSupervisor | undefined;
   /** Whether one of the handlers is running. */
   isCalling = false;
-  /** During a batch: the calls that have begun and not ended, the outermost first. */
-  unfinished: EnteredCall[] | undefined;
   readonly all: Handler[] = [];
   readonly watchers: CallWatcher[] = [];
   readonly warnings: HandlerWarnings = new HandlerWarnings(this.watchers);
