@@ -1,5 +1,7 @@
 /** A service with a handler of every kind. A test chooses one of them, and says what it does. */
+
 import { type Budget, type Random, type Service, service } from "hawser/service";
+import { servingOlder } from "../../verify/shared/batched-migrations.ts";
 import { type AnyTypes, type BuiltService, buildService } from "../support/build-service.ts";
 
 export const built: BuiltService<AnyTypes<"items" | "marks" | "sources">> = await buildService(`
@@ -87,7 +89,8 @@ export class Probe {
     };
     const strictSince = this.#strictSince;
     const definition = { ...built.definition, ...(strictSince && strictSince <= version && { strictSince }) };
-    return service(definition, handlers as never, { version, oldestVersion });
+    // The tests begin the upgrade themselves.
+    return servingOlder(service(definition, handlers as never, { version, oldestVersion }));
   }
 }
 

@@ -1,4 +1,5 @@
 /** Runs the probe. A file, which is read at each call, says which handler misbehaves. */
+
 import { spawnSync } from "node:child_process";
 import fs, { readFileSync } from "node:fs";
 import { open } from "node:inspector";
@@ -6,6 +7,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { Worker } from "node:worker_threads";
 import { runService, startService } from "hawser";
 import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
+import { withBatchedMigrations } from "../../../verify/shared/batched-migrations.ts";
 import { built, Probe, type ProbeContext } from "../probe.ts";
 import type { ChildOptions, Fault } from "./stage.ts";
 
@@ -44,7 +46,8 @@ const behaviours = {
 };
 
 const probe = new Probe(1);
-const stateMachine = probe.service();
+// Only a migration that begins as in 0.5.0 calls handlers within entries of the log.
+const stateMachine = withBatchedMigrations(probe.service(), () => readFault().isLogged === true);
 migratorOf(stateMachine)?.watchCalls({
   began(_, context) {
     const { path = "", isLogged, behaviour = "loops" } = readFault();
