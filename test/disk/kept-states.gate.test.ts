@@ -1,4 +1,5 @@
 /** The state from before each upgrade and rollback is kept, listed, read, restored and deleted. */
+
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { startAdminEndpoint } from "hawser/admin";
@@ -21,6 +22,7 @@ import { decodeKeptMessage, encodeKeptMessage } from "../../generated/kept-state
 import { decodeLogMessage, encodeLogMessage } from "../../generated/log/codec.ts";
 import { keptFiles } from "../../runtime/engine/kept-files.ts";
 import { deferred } from "../../runtime/shell/deferred.ts";
+import { servingOlder } from "../../verify/shared/batched-migrations.ts";
 import { open, type Served, serve } from "../support/admin-stage.ts";
 import { altered } from "../support/altered-engine.ts";
 import { build, clubOf, count, type Own, runner, schemaOf } from "../support/club.ts";
@@ -41,7 +43,7 @@ function secondCode(oldestVersion: 1 | 2) {
   const versionChanged: Own["versionChanged"] = (from, { tables }) => {
     if (from === 1) for (const row of tables.counts.range()) tables.counts.delete(row["id"]);
   };
-  return clubOf(second, { versionChanged }, { oldestVersion });
+  return servingOlder(clubOf(second, { versionChanged }, { oldestVersion }));
 }
 
 async function start(engine: ConsensusEngine, options: Partial<ServerOptions> = {}) {

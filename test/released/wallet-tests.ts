@@ -1,6 +1,7 @@
 import type { ServerOptions, ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { openBank, type WalletContent } from "./programs/wallet/wallet.ts";
 import { prepareStore } from "./service-stores.ts";
 
@@ -10,6 +11,7 @@ import { prepareStore } from "./service-stores.ts";
  */
 export function walletTests(kind: string, stateStorage: ServerOptions["stateStorage"]): void {
   test("has its rows, its index and the answers of its keys, also after a rollback", async () => {
+    serveOlderVersions();
     const { bank, content } = await open();
     const client = await bank.connect();
     onTestFinished(() => client.$client.disconnect());

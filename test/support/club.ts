@@ -1,4 +1,3 @@
-import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import type { GivenLimits } from "hawser/server";
 import { type Handlers, type Service, type ServiceCommandContext, type ServiceOptions, service } from "hawser/service";
 import {
@@ -10,6 +9,7 @@ import {
   testService,
 } from "hawser/testing";
 import type { JobSummary } from "../../runtime/protocol/replicated/system-port.ts";
+import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import { type AnyCodec, type AnyMessage, type AnyTypes, type BuiltService, buildService } from "./build-service.ts";
 
 // A service with system tables whose command and query run the functions of a test.

@@ -1,10 +1,10 @@
-import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import { connect } from "hawser/client";
 import { httpApi } from "hawser/http";
 import { type ConsensusEngine, type GivenLimits, type Server, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { type Handlers, type Service, service } from "hawser/service";
 import { expect, onTestFinished } from "vitest";
+import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import { type AnyTypes, type BuiltService, buildService } from "./build-service.ts";
 
 type Types = AnyTypes<"users" | "people" | "counts">;

@@ -188,11 +188,11 @@ test("a field that all versions of a job have does not differ between them", () 
   expect(clubOf(built).isVersionedField?.("Mail", "to")).toBe(false);
 });
 
-test("a step that writes an invalid row into a removed table gets the error of that row", async () => {
-  const own: Own = { migrations: { 2: { up: { users: (row, { tables }) => tables.users.put({ ...row, mail: 5 }) } } } };
+test("a step cannot write into a removed table", async () => {
+  const own: Own = { migrations: { 2: { up: { users: (row, { tables }) => tables.users.put(row) } } } };
   const { machine, run } = await begin(built, own, { twin: false });
   await run(({ tables }) => tables.users.put({ id: 1, mail: "a" }));
-  await expect(machine.upgrade(2)).rejects.toThrow(/\.mail/);
+  await expect(machine.upgrade(2)).rejects.toThrow('"RowOfUsers", version 2 has no place');
 });
 
 test("a rollback over two versions is refused if its first step writes a field that the last version lacks", async () => {
@@ -203,7 +203,7 @@ test("a rollback over two versions is refused if its first step writes a field t
   const options = { version: 3, inForce: 3, schemaVersionOf: (version: number) => Math.min(version, 2), twin: false };
   const { machine, run } = await begin(built, { migrations }, options);
   await run(({ tables }) => tables.people.put({ id: 1, mail: "a" }));
-  await expect(machine.upgrade(1)).rejects.toThrow(/migrations\.3\.down\.people.*its note/);
+  await expect(machine.upgrade(1)).rejects.toThrow(/upgrading again would not give.*of counts/);
 });
 
 test("a cron expression whose last time has passed in its zone, but not in UTC, sets no timer", async () => {

@@ -105,6 +105,6 @@ test("in format 6, a rewriting goes on that began without system tables", async 
   // A build gets the context that an entry of its version would have.
   const build = vi.spyOn(migratorOf(log.member.stateMachine) as Migrator, "build");
   log.member.replicated.builds.begin(2, { at: 0, index: 1, seed: new Uint8Array(16) });
-  code.timerFired?.(REWRITE_TIMER, build.mock.lastCall?.[0].context as never);
+  for (const _ of [2, 3]) code.timerFired?.(REWRITE_TIMER, build.mock.lastCall?.[0].context as never);
   expect(await remainingProblems()).toEqual([]);
 });

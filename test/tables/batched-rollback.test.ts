@@ -51,19 +51,16 @@ test("older code is refused until the newer code has rewritten all keys", async 
   await (await club.start(first)).useKeys(300);
 });
 
-test("a verdict counts all misfits, and all values that versionChanged deletes to make them fit", async () => {
-  let fixedCount = 600;
+test("a refusal counts all rows that lose a value, whether versionChanged or the rollback deletes it", async () => {
   const own: Own = {
     versionChanged(from, { tables }) {
       if (from === 1) return;
-      for (const row of Reflect.get(tables.counts, "iterate")({ limit: fixedCount }))
+      for (const row of Reflect.get(tables.counts, "iterate")({ limit: 600 }))
         tables.counts.put({ ...row, note: undefined });
     },
   };
   const { machine, run } = await begin(second, own, { inForce: 2, twin: false });
   await run(fill(1_500, "new"));
-  await expect(machine.upgrade(1)).rejects.toThrow(/the row \[ 600 \] of counts .*and 899 more/);
-  fixedCount = 1_500;
   await expect(machine.upgrade(1)).rejects.toThrow(/upgrading again.* the row \[ 0 \] of counts .*and 1497 more/);
   await machine.upgrade(1, { acceptLoss: true });
 });

@@ -1,4 +1,3 @@
-import { withBatchedMigrations } from "../../../verify/shared/batched-migrations.ts";
 import { connect } from "hawser/client";
 import { type HttpApiOptions, httpApi, type Visitor } from "hawser/http";
 import { ClientKeys } from "hawser/keys";
@@ -12,6 +11,7 @@ import { connectGateway } from "../../../runtime/client/gateway.ts";
 import { generateKeyPair } from "../../../runtime/security/key-pair.ts";
 import { createServer } from "../../../runtime/server/server.ts";
 import { deferred } from "../../../runtime/shell/deferred.ts";
+import { withBatchedMigrations } from "../../../verify/shared/batched-migrations.ts";
 import { buildOffice, office, rules, SENT } from "../../support/office.ts";
 import { SharedLog } from "../../support/shared-log.ts";
 import { until } from "../../support/until.ts";
@@ -407,7 +407,9 @@ describe("a change of version", () => {
     const bans = () => isStalled() && JSON.parse("stalled on purpose");
     const job = { timeoutMs: 20_000, done() {} };
     const work = { Mail: job, Charge: job };
-    const stateMachine = withBatchedMigrations(office(guarded, { work, migrations: { 2: { up: { bans }, down: {} } } }));
+    const stateMachine = withBatchedMigrations(
+      office(guarded, { work, migrations: { 2: { up: { bans }, down: {} } } }),
+    );
     const { server, open, order, call, take } = await start(guarded, { stateMachine });
     await server.upgrade({ version: 1 });
     await order({ type: "Dismiss", user: "nobody" });

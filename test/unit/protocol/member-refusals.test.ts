@@ -19,7 +19,13 @@ describe("a member's state", () => {
     const ask = ({ type }: { readonly type: string }) => {
       throw new Error(`asked for ${type}`);
     };
-    const leader = { phase: "serving", isLeader: true, options: { engine: {} }, replicated: { appliedIndex: 1 }, ask };
+    const leader = {
+      phase: "serving",
+      isLeader: true,
+      options: { engine: {} },
+      replicated: { appliedIndex: 1, service: { version: 1 } },
+      ask,
+    };
     const snapshots = new Snapshots({ ...leader, ...changes } as never, { quarantineError } as never, {} as never);
     snapshots.changed(1);
     return Object.assign(snapshots, { isRestoring });
