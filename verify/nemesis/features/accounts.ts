@@ -90,6 +90,7 @@ export const accounts: Feature<Seen> = {
       toHundredths: {
         up: (row, context) => convert(row, 2, context),
         down: (row, context) => convert(row, 1, context),
+        changed: { accounts: "run" },
       },
       moveMemos: {
         up(row, { tables }) {

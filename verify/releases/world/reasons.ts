@@ -3,7 +3,7 @@
 import { type Edit, migrates, movesRows, reshapes } from "../history/edits.ts";
 import type { Fields } from "../history/forms.ts";
 import type { History } from "../history/history.ts";
-import { REFUSED_AMOUNT, records, rowOf, slotNamed, type Table, tables } from "../history/records.ts";
+import { REFUSED_AMOUNT, records, rowOf, slotNamed, type Table, tables, tableWith } from "../history/records.ts";
 import { commands } from "../service/shop.ts";
 import type { Caller } from "./callers.ts";
 import type { Answer } from "./reference.ts";
@@ -42,8 +42,9 @@ export function mayBeLocked({ history, deployment: { code, active } }: World, ta
 
 /** The oldest version that a release's code serves. One that runs the author's code upgrades at its start. */
 export function oldestServed(history: History, { release, upgrade }: Code): number {
-  const runsCode = (edit: Edit) =>
-    edit.style === "versionChanged" || (edit.release === release && (edit.by !== undefined || migrates(edit)));
+  // A migration's edit of a call needs no code.
+  const needsCode = (edit: Edit) => edit.by === "conversion" || (migrates(edit) && tableWith(edit.slot) !== undefined);
+  const runsCode = (edit: Edit) => edit.style === "versionChanged" || (edit.release === release && needsCode(edit));
   return upgrade === "manual" && !history.editsInCode(release).some(runsCode) ? Math.max(1, release - 1) : release;
 }
 
