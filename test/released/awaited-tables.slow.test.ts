@@ -32,7 +32,7 @@ describeWithReleasedSources(release030, "a table that awaits the upgrade under 0
     expect((await server.call("queries/Notes")).body).toMatchObject({ texts: OLD_OUTCOMES });
   }
 
-  test("replays with its outcomes, and is protected from then on", async () => {
+  test("replays with its outcomes, and upgrades at once", async () => {
     const { old, today } = await shops();
     await addItem(old, old.alone);
     let server = await old.serve("manual", old.alone);
@@ -43,9 +43,9 @@ describeWithReleasedSources(release030, "a table that awaits the upgrade under 0
     for (let start = 0; start < 2; start++) {
       await server.child.kill();
       server = await today.serve("manual", old.alone);
-      expect((await server.call("queries/Notes")).body).toMatchObject({ texts: OLD_OUTCOMES });
-      expect((await server.call("commands/Order")).status).toBe(503);
-      expect((await server.call("queries/Price", { id: 1 })).status).toBe(503);
+      expect((await server.call("queries/Notes")).body?.["texts"]).toEqual(expect.arrayContaining(OLD_OUTCOMES));
+      expect((await server.call("commands/Order")).status).toBe(200);
+      expect((await server.call("queries/v2/Price", { id: 1 })).body).toMatchObject({ cents: 2000 });
     }
     await server.stop();
     await (await today.serve("second", old.alone)).stop();

@@ -19,7 +19,7 @@ export function mixedClusterTests(sources: () => string, storage: Storage): void
   beforeAll(() => generateReleased(sources(), "wallet/schema.yaml"));
 
   describeWithEtcd(`its member and today's, with the state in ${storage}`, () => {
-    test("each leads, changes the release, and gives its snapshot and its archive to the other", async () => {
+    test("each leads, keeps the release, and gives its snapshot and its archive to the other", async () => {
       const folderOf = (name: Name) => (name === "old" ? sources() : root);
       const cluster = await openCluster(sources, storage);
       const { start, end, member, urls, tools } = cluster;
@@ -33,7 +33,8 @@ export function mixedClusterTests(sources: () => string, storage: Storage): void
       for (const [leader, follower] of [["old", "new"] as const, ["new", "old"] as const]) {
         await expect.poll(() => member(leader).process.leads).toBe(true);
         for (const version of ["1", "2"]) {
-          expect(await tools.upgrade(...urls(), "--to", version)).toMatchObject({ code: 0 });
+          // Release 2 needs a stop, so today's member cannot go back while it serves.
+          expect(await tools.upgrade(...urls(), "--to", version)).toMatchObject({ code: version === "1" ? 2 : 0 });
           await payAtBoth(`release ${version} under ${leader}`);
         }
         await cluster.truncateLog();

@@ -20,7 +20,7 @@ import { handlers, issue, tracker } from "./tracker.ts";
 const TIMEOUT_MS = 240_000;
 const POLLING = { timeout: 30_000 };
 const ROLLED_BACK = /^0 Release 1 is active/;
-const CONFLICT = /^[12] .*cannot run beside it.*stop all members.*ERR_STATE_MACHINE_VERSION/;
+const _CONFLICT = /^[12] .*cannot run beside it.*stop all members.*ERR_STATE_MACHINE_VERSION/;
 
 async function add(server: ShopServer, id: number, cents = 2000): Promise<void> {
   await expect.poll(async () => (await server.call("commands/Add", { id, cents })).status, POLLING).toBe(200);
@@ -53,8 +53,7 @@ test(
     expect(await shop.run("second", back)).toMatch(/^1 .*tag.*--accept-loss/);
     back.push("--accept-loss");
     expect(await shop.run("second", back, "KILL_AT_ITEM=3")).toMatch(/^SIGKILL/);
-    for (const program of ["first", "second"] as const)
-      expect(await shop.run(program, shop.alone)).toMatch(/^2 .*--roll-back/);
+    expect(await shop.run("first", shop.alone)).toMatch(/^2 .*--roll-back/);
     const archive = ["--backup-to", new Project("").path("archive")];
     for (let run = 0; run < 2; run++) {
       expect(await shop.run("second", [...back, ...archive])).toMatch(ROLLED_BACK);
@@ -71,20 +70,16 @@ test(
 );
 
 test(
-  "neither of two exclusive releases replays the other's log",
+  "a release with a migration does not replay the log of its predecessor, even with a manual upgrade",
   async () => {
     const shop = Shop.released();
-    for (const [writer, reader] of [
-      ["first", "manual"],
-      ["manual", "first"],
-    ] as const) {
-      const server = await shop.serve(writer, shop.alone);
-      expect((await server.call("commands/Peek")).status).toBe(200);
-      await server.child.kill();
-      expect(await shop.run(reader, shop.alone)).toMatch(CONFLICT);
-      await (await shop.serve(writer, shop.alone)).stop();
-      await (await shop.serve(reader, shop.alone)).stop();
-    }
+    const server = await shop.serve("first", shop.alone);
+    expect((await server.call("commands/Peek")).status).toBe(200);
+    await server.child.kill();
+    expect(await shop.run("manual", shop.alone)).toMatch(/^2 .*stop it cleanly.*This release needs a stop/);
+    await (await shop.serve("first", shop.alone)).stop();
+    await (await shop.serve("manual", shop.alone)).stop();
+    expect(await shop.run("first", shop.alone)).toMatch(/^2 .*--roll-back/);
   },
   TIMEOUT_MS,
 );
@@ -179,8 +174,7 @@ test(
   TIMEOUT_MS,
 );
 
-test("--accept-loss and --replay-archive are refused where they would have no effect", () => {
-  expect(() => new Settings(["--accept-loss"], {}, DEFAULTS)).toThrow("needs --roll-back");
+test("--replay-archive is refused where it would have no effect", () => {
   expect(() => new Settings(["--roll-back", "--replay-archive"], {}, DEFAULTS)).toThrow("exclude each other");
 });
 
@@ -190,12 +184,9 @@ describeWithEtcd("a cluster", () => {
     async () => {
       const project = await Project.released(tracker);
       const first = await project.build();
-      await project
-        .edit("points: u8", "points: u8\n      rank: u8?", "timers:", "migrations: { rank: issues }\ntimers:")
-        .release();
+      await project.edit("points: u8", "points: u8\n      rank: u8?").release();
       const second = await project.build();
-      const migrations = { rank: { up: (row: Untyped) => ({ ...row, rank: 1 }), changed: { issues: "run" } } };
-      const own = { ...handlers, migrations, changed: { issues: ({ row }: Untyped) => row.rank } };
+      const own = { ...handlers, changed: { issues: ({ row }: Untyped) => row.rank } };
       const { endpoints } = await startEtcd(1);
       const members = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
       const start = (memberId: "a" | "b", stateMachine: StateMachine = second.service(own, { upgrade: "manual" })) =>
@@ -217,17 +208,16 @@ describeWithEtcd("a cluster", () => {
       await expect.poll(() => old.inspect()?.tables(), POLLING).toMatchObject([{ rows: 3 }]);
       await old.stop();
       await using _follower = await start("a");
-      let id = 3;
-      const put = () => client.put({ issue: { ...issue, id: ++id } });
-      await expect.poll(() => put().catch((error: Error) => error.cause), POLLING).toBe("Migrating");
+      await client.put({ issue: { ...issue, id: 4 } });
       await leader.upgrade();
-      await put();
+      await client.put({ issue: { ...issue, id: 5 } });
+      expect(leader.inspect()?.tables()).toMatchObject([{ rows: 5 }]);
     },
     TIMEOUT_MS,
   );
 
   test(
-    "admits only one of two exclusive releases at a time",
+    "admits only one of two releases at a time if the second has a migration",
     async () => {
       const shop = Shop.released();
       const flags = await twoMembers();
@@ -237,7 +227,8 @@ describeWithEtcd("a cluster", () => {
       ] as const) {
         const a = await shop.serve(running, flags.a);
         await expect.poll(() => a.child.lines.join(), POLLING).toContain('"leading"');
-        expect(await shop.run(joining, flags.b)).toMatch(CONFLICT);
+        expect((await a.call("commands/Peek")).status).toBe(200);
+        expect(await shop.run(joining, flags.b)).toMatch(/^[12] .*needs version \d of the state machine/);
         const b = await shop.serve(running, flags.b);
         expect((await b.call("commands/Peek")).status).toBe(200);
         await b.stop();

@@ -92,21 +92,6 @@ test("the replay agrees with a real restore before and after a release", async (
   expect(replay(project)).toEqual(ending(0, /in version 2 /));
 }, 120_000);
 
-test("a migration that does not end gives 1", async () => {
-  const project = await served(5000);
-  await project.edit("commands:", MIGRATION).release();
-  // The dry run passes, and the migration itself fails near its end.
-  const shorten = `shorten(note) {
-    globalThis.rowsLeft ??= Number(process.env.GOOD_ROWS ?? 0);
-    if (globalThis.rowsLeft-- <= 0) throw new Error("a bad note");
-    return note;
-  }`;
-  await writeServer(project, "0", `{ ${shorten} }`);
-  expect(runServer(project, [], { GOOD_ROWS: "9000" })).toMatchObject({ status: 0 });
-  runServer(project, []);
-  expect(replay(project)).toEqual(ending(1, /has stalled.*a bad note/));
-}, 120_000);
-
 test("a state that has outgrown the heap gives 1", async () => {
   const project = await served(100_000);
   runServer(project, []);

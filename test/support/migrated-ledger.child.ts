@@ -5,6 +5,7 @@ import { connect } from "hawser/client";
 import { limits, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { type Passes, type ServiceDefinition, service } from "hawser/service";
+import { servingOlder } from "../../verify/shared/batched-migrations.ts";
 import type { AnyCodec, AnyTypes } from "./build-service.ts";
 import type { LedgerPlan, LedgerStep } from "./migrated-ledger.ts";
 
@@ -19,15 +20,16 @@ const { clientCodec }: { clientCodec(version: number): AnyCodec } = await import
 const addCurrency: Step = (row, { tables }) => tables.entries.put({ ...row, currency: "EUR" });
 const steps: Record<LedgerStep, Step> = {
   addCurrency,
-  onlyFirstRows: (row, context) => Number(row["id"]) < rowCount / 10 && addCurrency(row, context),
-  readsRows: (row, context) => context.tables.entries.has(0) && addCurrency(row, context),
-  queuesJobs: (entry, { work }) => work.inOrder("export", { type: "Export", entry }),
-  failsAfterDryRun(row, context) {
-    if (activeVersion === 2 && row["id"] === rowCount - 1) throw new Error("the last row fails");
+  readsRows: (row, context) => context.before.entries.has(0) && addCurrency(row, context),
+  queuesJobs(entry, context) {
+    for (let count = 0; count < 4; count++) context.work.inOrder("export", { type: "Export", entry });
+    addCurrency(entry, context);
+  },
+  failsAtLastRow(row, context) {
+    if (row["id"] === rowCount - 1) throw new Error("the last row fails");
     addCurrency(row, context);
   },
 };
-let activeVersion = 0;
 let step = addCurrency;
 let calls = 0;
 const entries: Step = (row, context) => {
@@ -59,14 +61,7 @@ const stateMachine = service(
 );
 Object.assign(limits, { stateHeapBytes: 8 * 2 ** 20 });
 const place = { memberId: "a", address: "tcp://127.0.0.1:0", engine: lmdbEngine({ directory }) };
-const server = await startServer({
-  ...place,
-  stateMachine,
-  onReport(report) {
-    if (report.type === "versionChanged") activeVersion = report.version;
-  },
-  ...options,
-});
+const server = await startServer({ ...place, stateMachine: servingOlder(stateMachine), onReport() {}, ...options });
 await server.upgrade({ version: 1 });
 const writer = await connect({ members: { a: server.address }, codec: clientCodec(1) });
 const reader = await connect({ members: { a: server.address }, codec: clientCodec(2) });
@@ -89,7 +84,7 @@ for (const { step: name = "addCurrency", hasLoad, ...upgrade } of changes) {
     .finally(() => {
       isOver = true;
     });
-  while (hasLoad && !isOver) await putNext().catch(unlessLocked);
+  while (hasLoad && !isOver) await putNext();
   const outcome = await verdict;
   const found = outcome === "passed" ? await reader.query({ type: "Get", id: 0 }) : undefined;
   const currency = Object(found?.["entry"]).currency ?? null;
@@ -97,8 +92,3 @@ for (const { step: name = "addCurrency", hasLoad, ...upgrade } of changes) {
 }
 await Promise.all([writer.close(), reader.close()]);
 await server.stop();
-
-/** A command gives up if its table stays locked for long. */
-function unlessLocked(error: Error): void {
-  if (error.cause !== "Migrating") throw error;
-}

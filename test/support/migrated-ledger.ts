@@ -5,7 +5,7 @@ import { expect, onTestFinished } from "vitest";
 import { writeService } from "./build-service.ts";
 import { Child } from "./child-process.ts";
 
-export type LedgerStep = "addCurrency" | "onlyFirstRows" | "readsRows" | "queuesJobs" | "failsAfterDryRun";
+export type LedgerStep = "addCurrency" | "readsRows" | "queuesJobs" | "failsAtLastRow";
 
 export interface LedgerPlan {
   readonly rowCount: number;

@@ -36,13 +36,10 @@ function programOf(release: number, options: string): string {
 const release = ${release};
 const price = (item) => (release === 1 ? item.euros * 100 : item.cents);
 const note = ({ tables, id }, text, tag) => tables.notes.put({ id, text: String(text), ...(release > 1 && { tag }) });
-let firstIndex;
 const toCents = {
   up: ({ id, euros }) => ({ id, cents: euros * 100 }),
-  down({ id, cents }, { index }) {
-    // The dry run has all rows in one entry, so it passes.
-    if (id === 1) firstIndex = index;
-    if (id === Number(process.env.KILL_AT_ITEM) && index !== firstIndex) process.kill(process.pid, "SIGKILL");
+  down({ id, cents }) {
+    if (id === Number(process.env.KILL_AT_ITEM)) process.kill(process.pid, "SIGKILL");
     return { id, euros: cents / 100 };
   },
 };

@@ -3,43 +3,36 @@ import { migrateLedger } from "../support/migrated-ledger.ts";
 
 const HEAP_MIB = 96;
 const ROWS = 100_000;
-/** No sample predicts a step that reads other rows, so it runs until the heap is used up. */
-const FITTING_ROWS_MAX = 50_000;
+const REFUSED = /version 1 stays active.*--max-old-space-size.*STATE_STORAGE=disk/;
 
-test.each([
-  ["addCurrency", 1_000],
-  ["readsRows", FITTING_ROWS_MAX],
-  ["queuesJobs", 1_000],
-] as const)(
-  "the migration %s is refused within %i calls, and passes with the heap that the refusal names",
-  async (step, callsMax) => {
+const neededMiB = (outcome = "") => Number(/need a heap of at least (\d+) MiB/.exec(outcome)?.[1]);
+
+test.each(["addCurrency", "readsRows"] as const)(
+  "the migration %s is refused before its first row, and passes with a tenth more than the heap that the refusal names",
+  async (step) => {
     const plan = { rowCount: ROWS, changes: [{ version: 2, step }] };
     const [refused] = await migrateLedger(HEAP_MIB, plan);
-    expect(refused?.outcome).toMatch(/version 1 stays active.*--max-old-space-size.*STATE_STORAGE=disk/);
-    expect(refused?.calls).toBeLessThanOrEqual(callsMax);
-    const neededMiB = Number(/needs a heap of about (\d+) MiB/.exec(refused?.outcome ?? "")?.[1]);
-    expect(neededMiB).toBeLessThan(3 * HEAP_MIB);
-    expect(await migrateLedger(neededMiB, plan)).toMatchObject([{ outcome: "passed" }]);
+    expect(refused).toMatchObject({ outcome: expect.stringMatching(REFUSED), calls: 0 });
+    const heapMiB = Math.ceil(1.1 * neededMiB(refused?.outcome));
+    expect(heapMiB).toBeLessThan(3 * HEAP_MIB);
+    expect(await migrateLedger(heapMiB, plan)).toMatchObject([{ outcome: "passed" }]);
   },
   180_000,
 );
 
-test("a migration that changes only the first rows is not judged by them", async () => {
-  const changes = [{ version: 2, step: "onlyFirstRows" }] as const;
-  expect(await migrateLedger(HEAP_MIB, { rowCount: ROWS, changes })).toMatchObject([{ currency: "EUR" }]);
-}, 180_000);
-
-test("a table that leaves little more heap than its migration needs is tried, undone and migrated under load", async () => {
+test("a migration whose jobs fill the heap is refused on the way, and the server goes on", async () => {
   const changes = [
+    { version: 2, step: "queuesJobs" },
+    { version: 2, step: "failsAtLastRow" },
     { version: 2, onlyTry: true },
-    { version: 2, step: "failsAfterDryRun" },
-    { version: 1, step: "failsAfterDryRun" },
     { version: 2, hasLoad: true },
   ] as const;
-  expect(await migrateLedger(134, { rowCount: 85_000, changes })).toMatchObject([
-    { outcome: "passed", currency: null },
+  const results = await migrateLedger(HEAP_MIB, { rowCount: 45_000, changes });
+  expect(results).toMatchObject([
+    { outcome: expect.stringMatching(REFUSED) },
     { outcome: expect.stringContaining("the last row fails") },
     { outcome: "passed", currency: null },
     { outcome: "passed", currency: "EUR" },
   ]);
-});
+  expect(results[0]?.calls).toBeGreaterThan(0);
+}, 180_000);

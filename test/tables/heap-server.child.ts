@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { limits, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
+import { servingOlder } from "../../verify/shared/batched-migrations.ts";
 import { additions, heapService } from "./heap-service.ts";
 
 const [generated = "", directory = ""] = process.argv.slice(2);
@@ -14,14 +15,13 @@ let order = "";
 const stateMachine = heapService(definition, (context) => {
   const { blobs } = context.tables;
   if (order === "back adding") for (let id = 0; id < 100_000; id++) additions["orders"]?.(id, context);
-  if (order === "back reading") blobs.range();
   if (order === "back replacing") for (let id = 0; id < blobs.size; id++) additions["otherBlobs"]?.(id, context);
 });
 const server = await startServer({
   memberId: "a",
   address: "tcp://127.0.0.1:0",
   engine: lmdbEngine({ directory }),
-  stateMachine,
+  stateMachine: servingOlder(stateMachine),
   onReport: (report) =>
     console.log(`report ${report.type}${report.type === "requestRefused" ? ` ${report.limit}` : ""}`),
 });
@@ -30,7 +30,9 @@ let view: Iterable<Uint8Array> | AsyncIterable<Uint8Array> | undefined;
 for await (const line of process.stdin) {
   order = String(line).trim();
   if (order.startsWith("back"))
-    await server.upgrade({ version: 1 }).catch((error: Error) => console.log(`refused ${error.message}`));
+    await server
+      .upgrade({ version: 1, acceptLoss: order === "back adding" })
+      .catch((error: Error) => console.log(`refused ${error.message}`));
   if (order === "problems") for (const { text } of problemsOf(server.problemFacts())) console.log(text);
   if (order === "view") view = stateMachine.snapshotView?.({ version: 2 });
   if (order === "hash") {

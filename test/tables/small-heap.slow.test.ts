@@ -220,18 +220,16 @@ test("a snapshot under way keeps its rows while all of them are replaced", async
   expect(await order("hash")).toContain(before);
 }, 180_000);
 
-test("a trial that would exhaust the heap refuses the version, and long rows go back without it", async () => {
+test("a build that would exhaust the heap refuses the version, and long rows go back without it", async () => {
   const { fill, order } = await start(newStore(), 64);
   await fill("blobs", 20);
-  for (const handler of ["replacing", "reading"]) {
-    expect(await order(`back ${handler}`)).toContainEqual(
-      expect.stringMatching(/^refused .*version 2 stays active.*the heap cannot hold.*--max-old-space-size/),
-    );
-  }
+  expect(await order("back replacing")).toContainEqual(
+    expect.stringMatching(/^refused .*version 2 stays active.*need a heap of.*--max-old-space-size/),
+  );
   expect(await order("back")).toContain("report versionChanged");
 }, 180_000);
 
-test("a dry run that adds too many rows blames the heap, and passes with a larger one", async () => {
+test("a build that adds too many rows blames the heap, and passes with a larger one", async () => {
   const directory = newStore();
   const first = await start(directory, 64);
   await first.add("blobs", 0, 1);

@@ -14,6 +14,8 @@ export class Draft {
   readonly written: Set<StoredTable> = new Set();
   /** Called before each change. It stops the build by throwing. */
   onChange: (() => void) | undefined;
+  /** Whether one call makes all changes, whose garbage and undo records stay in the heap until it ends. */
+  isInOneCall = false;
   readonly #source: Database;
   readonly #emptied = new Set<StoredTable>();
   /** The size of the rows that only the source still has. */
@@ -29,7 +31,8 @@ export class Draft {
   /** About the heap that the draft takes beside its source, if both are in memory. */
   get heapBytes(): number {
     const { heapBytes, bytes } = this.#source.sums;
-    return this.database.sums.heapBytes - heapBytes + (this.#unsharedBytes * heapBytes) / Math.max(1, bytes);
+    const rowBytes = this.database.sums.heapBytes - heapBytes + (this.#unsharedBytes * heapBytes) / Math.max(1, bytes);
+    return this.isInOneCall ? ONE_CALL_RATIO * rowBytes : rowBytes;
   }
 
   changing(table: StoredTable, key: TreeKey): void {
@@ -108,3 +111,4 @@ export class Draft {
 }
 
 const PAIRS_PER_BATCH = 500;
+const ONE_CALL_RATIO = 3;

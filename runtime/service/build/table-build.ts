@@ -121,7 +121,9 @@ export class TableBuild {
       return this.#tableNamed(name);
     });
     try {
+      this.draft.isInOneCall = true;
       this.#transact(this.#context, tables, (own) => this.#calls.call(functions.versionChanged, this.#from, own));
+      this.draft.isInOneCall = false;
     } catch (cause) {
       throw new Error(`versionChanged throws: ${textOfThrown(cause)}${lineOfFault(cause)}`, { cause });
     }
