@@ -20,7 +20,6 @@ import { handlers, issue, tracker } from "./tracker.ts";
 const TIMEOUT_MS = 240_000;
 const POLLING = { timeout: 30_000 };
 const ROLLED_BACK = /^0 Release 1 is active/;
-const _CONFLICT = /^[12] .*cannot run beside it.*stop all members.*ERR_STATE_MACHINE_VERSION/;
 
 async function add(server: ShopServer, id: number, cents = 2000): Promise<void> {
   await expect.poll(async () => (await server.call("commands/Add", { id, cents })).status, POLLING).toBe(200);
