@@ -1,11 +1,18 @@
-import { describe, expect, test } from "vitest";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { DEFAULTS } from "../../runtime/run/options.ts";
+import { rollBack } from "../../runtime/run/roll-back.ts";
+import { Settings } from "../../runtime/run/settings.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
+import { runHawser } from "../support/run-hawser.ts";
 import { club } from "./programs/tails/club/club.ts";
 import { gauge } from "./programs/tails/gauge/gauge.ts";
 import { kiosk } from "./programs/tails/kiosk/kiosk.ts";
 import { library } from "./programs/tails/library/library.ts";
 import { failJobs, porter } from "./programs/tails/porter/porter.ts";
+import { startProgram } from "./programs/tails/program.ts";
 import { vault } from "./programs/tails/vault/vault.ts";
+import { prepareStore } from "./service-stores.ts";
 import { deployOn, expectStoredAnswers, type OpenTail, openTail } from "./tail-tests.ts";
 
 // Opens the stores that 0.5.0 has left at a kill. README.md says which rule each of their tails breaks.
@@ -16,6 +23,17 @@ describe("on LMDB", () => {
     await using running = await deployOn(library, "library-pending-killed");
     expect(await running.look()).toMatchObject({ version: 2, rows: { fines: [{ cents: 150 }] } });
     expect(await running.submit(2, { type: "CountTags" })).toMatchObject({ count: 2 });
+  });
+  test("library-stalled-killed is cancelled by --roll-back after a clean stop", async () => {
+    onTestFinished(() => void vi.useRealTimers());
+    const { directory } = await prepareStore("0.5.0/tails/library-stalled-killed");
+    // The log has calls that the program has served under 0.5.0, and a rollback replays none.
+    const running = await startProgram(library, { engine: lmdbEngine({ directory, mustExist: true }) });
+    expect(running.server.status().isRewriting).toBe(true);
+    await running[Symbol.asyncDispose]();
+    const settings = new Settings(["--data", directory, "--roll-back", "--log-level", "error"], {}, DEFAULTS);
+    expect(await rollBack({ stateMachine: library.options().stateMachine }, settings)).toBe(1);
+    expect((await runHawser(["rows", directory, "fines"])).stdout).toContain('"euros":1.5');
   });
   test("library-stalled-killed, repaired", () => repairedLibrary("library-stalled-killed"));
   test("library-stalled-killed, cancelled", () => cancelledLibrary("library-stalled-killed"));

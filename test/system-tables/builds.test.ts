@@ -2,7 +2,8 @@
 
 import { cpSync } from "node:fs";
 import { connect } from "hawser/client";
-import { type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
+import { createServer, type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { servingOlder } from "../../verify/shared/batched-migrations.ts";
 import { altered } from "../support/altered-engine.ts";
@@ -112,6 +113,17 @@ describe.each(["memory", "disk"] as const)("with the state in %s", (stateStorage
 
     const failing = migration(() => JSON.parse("{"));
     expect(stateOf((await start(failing, copyOf(directory))).server)).toEqual(built);
+  });
+
+  test("each slice of a build at a start counts as progress, so the liveness probe passes", async () => {
+    const engine = lmdbEngine({ directory: await oldStore() });
+    useLimits({ buildSliceMs: 0, buildProgressEveryMs: 0 });
+    const steps = new Set<unknown>();
+    const onReport = ({ type }: ServerReport) => type === "versionBuilding" && steps.add(server.status().loading?.step);
+    const place = { memberId: "a", address: "tcp://127.0.0.1:0", engine, stateStorage };
+    await using server = createServer({ ...place, stateMachine: clubOf(second, migration()), onReport });
+    await server.start();
+    expect([...steps]).toEqual(["upgrading"]);
   });
 
   test("a log that is held in format 5 refuses the build, and names the cure", async () => {

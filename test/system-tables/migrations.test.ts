@@ -131,16 +131,16 @@ describe("the build refuses", () => {
 
   test("an index that becomes unique while rows are alike, unless a migration step fixes them", async () => {
     const later = await build(schemaOf(2).replace("unique: true", "unique: true, since: 2"));
-    for (const mends of [false, true]) {
+    for (const fixes of [false, true]) {
       const passes: Passes<Types> = {
         ...up,
-        ...(mends && {
+        ...(fixes && {
           counts: (row, { tables }) => tables.counts.put({ ...row, mail: `m${row["id"]}`, note: undefined }),
         }),
       };
       const { machine, run } = await begin(later, { migrations: { 2: { up: passes } } });
       await run(({ tables }) => [1, 2].map((id) => tables.counts.put(count(id, { mail: "a" }))));
-      if (mends) await machine.upgrade(2);
+      if (fixes) await machine.upgrade(2);
       else
         await expect(machine.upgrade(2)).rejects.toThrow("counts.byMail is unique, and another row has the same mail");
     }

@@ -238,9 +238,10 @@ export class VersionChanges {
     const from = this.#member.replicated.service.version;
     // Commands go on meanwhile.
     if (this.#migratorFor(change.to)) yield* this.#member.ask({ type: "completeIndexes", from, to: change.to });
-    // An upgrade that runs none of the user's code changes no value, so its kept state may lack the last commands.
-    const runsCode = this.#migrator?.runsCode(from, change.to) ?? "versionChanged" in this.#member.options.stateMachine;
-    const isKept = record !== undefined && change.to > from && !runsCode;
+    // An upgrade that runs none of the user's code and removes no table may keep a state that lacks the last commands.
+    const changesRows =
+      this.#migrator?.needsBuild(from, change.to) ?? "versionChanged" in this.#member.options.stateMachine;
+    const isKept = record !== undefined && change.to > from && !changesRows;
     if (isKept) yield* keepStateBefore(this.#parts, change);
     const forgetCollections = heap?.budget.markCollections();
     try {

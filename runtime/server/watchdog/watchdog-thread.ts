@@ -133,7 +133,7 @@ export class WatchdogThread implements InspectorEntries {
     }
   }
 
-  /** An evaluation of the inspector takes twenty times as long as a migration step, so the calls of a batch share one. */
+  /** An evaluation of the inspector takes longer than most migration steps, so the calls of a batch share one. */
   batch(calls: () => void): void {
     if (this.#inspector === undefined || this.#call !== undefined || this.isDebugged) {
       calls();

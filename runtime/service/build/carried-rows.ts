@@ -9,9 +9,9 @@ import { ACCEPT_LOSS, storedRowName } from "../upgrades/row-fit.ts";
 
 /** The writes of `versionChanged` to one table. */
 interface Writes {
-  /** Those that have replaced no row unread. */
+  /** How many rows the handler has added, or replaced after reading them. Only those can be copies that lose no other row. */
   copyCount: number;
-  /** The first row that was replaced unread. */
+  /** The first row that the handler has replaced without reading it, which may show that two rows share a key. */
   replaced: RowText | undefined;
 }
 

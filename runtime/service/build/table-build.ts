@@ -68,15 +68,15 @@ export class TableBuild {
   *run(observer?: RowGuard): Work {
     const { database } = this.draft;
     const { schemaVersionOf } = this.#code;
-    const isNewStore = database.sums.bytes === 0;
+    const wasEmpty = database.sums.bytes === 0;
     if (this.#stages.some(({ steps }) => steps.length > 0)) this.#prepareNewTables();
     try {
       this.#freezeBefore(schemaVersionOf(this.#from));
       this.#observe(observer);
       this.#callVersionChanged();
       this.#observe(undefined);
-      // A new store has only the rows that `versionChanged` has written, and cannot take the releases one by one.
-      if (isNewStore) this.#usedByVersionChanged.clear();
+      // Without rows, no step writes anything that `versionChanged` could have missed.
+      if (wasEmpty) this.#usedByVersionChanged.clear();
       for (const [position, stage] of this.#stages.entries()) {
         if (position > 0) this.#freezeBefore(stage.from);
         yield* this.#runStage(stage);

@@ -33,7 +33,7 @@ export class ConversionFunctions {
       const { up, down } = pair;
       if (down === undefined && sites.some((site) => site.via === name && removesSource(site)))
         throw new InvalidArgumentError(
-          `the handler ${path}.down is missing. Old clients and a rollback need it, and it shows the values that up rounds. If there is no way back, write down: null`,
+          `the handler ${path}.down is missing. Old clients and a rollback need it, and it shows the values that up rounds. If the old value cannot be computed, write down: null`,
         );
       this.handlers[name] = {
         up: pure(`${path}.up`, up.bind(pair)),

@@ -1,10 +1,9 @@
 import type { SnapshotRecord } from "../../../../generated/log/messages.ts";
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
-import type { CurrentEntry } from "../current-entry.ts";
 import { hasGateways } from "../format-features.ts";
 import type { ReplicatedLimits } from "../limits.ts";
 import type { ServiceState } from "../service-state.ts";
-import type { SessionInfo, WorkId } from "../state-machine.ts";
+import type { SessionInfo } from "../state-machine.ts";
 import type { Job } from "./job.ts";
 import { type IsolationLevel, isolationOf, WaitingQueues } from "./job-isolation.ts";
 import { RoundRobin } from "./round-robin.ts";
@@ -18,17 +17,7 @@ export interface RouteParts {
    */
   readonly sessions: ReadonlyMap<SessionId, SessionInfo>;
   readonly service: Pick<ServiceState, "format">;
-  readonly entry: Pick<CurrentEntry, "index">;
   readonly limits: ReplicatedLimits;
-}
-
-/** A job that was taken out of its queue, or away from its holder. */
-export interface Withdrawal {
-  readonly workId: WorkId;
-  /** The number of its newest attempt. */
-  readonly attempt: number;
-  /** The session to which it was pushed. */
-  readonly heldBy: SessionId | undefined;
 }
 
 /** The snapshot records that belong to the routes. */
@@ -56,8 +45,6 @@ export class JobRoutes {
    * would use up the attempts of one job after the other meanwhile.
    */
   readonly #silent = new Map<SessionId, Workload>();
-  /** The withdrawals of the last entry that had any. They are not replicated state; only the leader reads them. */
-  #withdrawn: { readonly index: number; readonly all: Withdrawal[] } = { index: 0, all: [] };
 
   /** `give`: hands a job to a worker, and sets its stage and holder. Returns false if the session has no capacity. */
   constructor(parts: RouteParts, give: (job: Job, worker: Worker) => boolean) {
@@ -73,11 +60,6 @@ export class JobRoutes {
     return this.#silent.size > 0 && this.#silent.has(sessionId);
   }
 
-  /** The workers and gateways that can take another job of a type. */
-  takersOf(capability: string): Iterable<Worker> {
-    return this.#routes.get(capability)?.turns ?? [];
-  }
-
   /** The sessions with a capability, oldest first. */
   sessionsWith(capability: string): Iterable<SessionId> {
     return this.#capable.get(capability) ?? [];
@@ -87,11 +69,6 @@ export class JobRoutes {
   hasWorker(capability: string): boolean {
     const [sessionId] = this.sessionsWith(capability);
     return sessionId !== undefined || (this.#routes.get(capability)?.demands.size ?? 0) > 0;
-  }
-
-  /** The withdrawals of the entry that was applied last, in their order. */
-  withdrawnIn(index: number): readonly Withdrawal[] {
-    return this.#withdrawn.index === index ? this.#withdrawn.all : [];
   }
 
   /** Queues a job. `assign` gives it out. */
@@ -104,7 +81,6 @@ export class JobRoutes {
     const route = this.#routes.get(job.capability);
     route?.waiting.delete(job);
     const load = job.holder === undefined ? undefined : this.#loads.get(job.holder);
-    if (job.policy !== undefined) this.#noteWithdrawal(job, load);
     if (load === undefined || load.taken.delete(job) || !load.held.delete(job)) return undefined;
     load.suspects.delete(job);
     const worker = route?.workers.get(load.sessionId);
@@ -257,13 +233,6 @@ export class JobRoutes {
       else if (holder !== undefined && job.stage === "Taken") this.#load(holder).taken.add(job);
       else if (holder !== undefined) hold(this.#workerOf(holder, job.capability), job);
     }
-  }
-
-  #noteWithdrawal({ workId, begun, stage }: Job, load: Workload | undefined): void {
-    const { index } = this.#parts.entry;
-    if (this.#withdrawn.index !== index) this.#withdrawn = { index, all: [] };
-    const heldBy = stage === "Held" && load?.way === "pushed" ? load.sessionId : undefined;
-    this.#withdrawn.all.push({ workId, attempt: begun, heldBy });
   }
 
   #restoreTurn({ capability, wanted }: RouteRecord & { type: "Worker" }, session: SessionInfo): void {
