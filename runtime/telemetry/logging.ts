@@ -387,11 +387,6 @@ const serverLines: Lines<ServerReport> = {
     message: ({ problem }) => problem,
     fields: ({ handler, topic, at }) => ({ handler, topic, at }),
   },
-  migrationWarning: {
-    level: "warn",
-    message: ({ problem }) => problem,
-    fields: ({ handler, at }) => ({ handler, at }),
-  },
   handlerLeftover: {
     level: "warn",
     message: ({ problem }) => problem,

@@ -146,9 +146,9 @@ export class TestLog {
 
   /**
    * Activates a version. Rejects with `StateMachineFault` if its build fails or its migration stalls; the test can
-   * continue then.
+   * continue then. Unless it `waits`, it leaves the batches to `advance`.
    */
-  async change(change: VersionChange, waits: boolean): Promise<void> {
+  async change(change: VersionChange, waits = true): Promise<void> {
     const outcome = await this.#step(async () => {
       const earlier = waits ? await this.#migrate() : undefined;
       const { stateMachine } = this.member;

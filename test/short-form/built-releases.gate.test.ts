@@ -1,5 +1,6 @@
 /** Releases in which a step, a rollback or a conversion could lose or change a value without a message. */
-import { testService } from "hawser/testing";
+import { join } from "node:path";
+import { testService, testSession } from "hawser/testing";
 import { describe, expect, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
@@ -127,4 +128,24 @@ commands: { Ban: {}, Buy: { returns: { isSold: boolean } } }
     await deploy({ commands: { Ban, Buy }, allow: anyone });
     expect((await call("Buy")).body).toMatchObject({ isSold: false });
   });
+});
+
+test("a conversion's clock is the time of the upgrade or of the call, in a replay too", async () => {
+  const converted = "cents: { type: int, from: euros, via: stamp }";
+  const schema = `service: shop
+tables: { items: { fields: { id: id, euros: int } } }
+commands: { Add: { args: { id: id, euros: int } } }
+`;
+  const { second } = await twoReleases(schema, "euros: int", converted, "euros: int", converted);
+  const Add = ({ id, cents }: Untyped, { tables }: Untyped) => void tables.items.put({ id, cents });
+  const conversions = { stamp: { up: (euros: number) => Date.now() + euros, down: null } };
+  const nowUnixMs = Date.UTC(2150, 0);
+  // The twin of this machine applies each entry again, and must get the same rows.
+  const options = { version: 1, rows: { items: [{ id: 1, euros: 5 }] }, nowUnixMs };
+  const machine: Untyped = await testService(() => second.service({ commands: { Add }, conversions }), options);
+  await machine.advance(60_000);
+  const { clientCodec } = await import(join(second.folder, "codec.ts"));
+  const old: Untyped = await testSession(machine, { codec: clientCodec(1) });
+  await old.submit({ type: "Add", id: 2, euros: 7 });
+  expect(machine.tables.items.range()).toMatchObject([{ cents: nowUnixMs + 5 }, { cents: machine.nowUnixMs + 7 }]);
 });

@@ -1,7 +1,9 @@
 /** The handlers in `changed` run after each row of a migration, and meet only tables whose steps have ended. */
+
 import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
 import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
+import { beginUpgrade } from "../support/older-versions.ts";
 import type { Untyped } from "../support/short-project.ts";
 import { twoReleases } from "../support/two-releases.ts";
 
@@ -56,7 +58,7 @@ test("a step sees the total that an earlier step has built, and all steps share 
   const open = await newShop();
   for (const length of [3, 255, 256, 600]) {
     const machine = await open(totalling(), { version: 1, rows: rowsWith(length) });
-    await machine.upgrade(2, { wait: false });
+    await beginUpgrade(machine, 2);
     expect(machine.tables.notes.range()).toEqual([{ id: 1, text: `has ${length * 10}` }]);
   }
 });

@@ -126,7 +126,6 @@ test("the upgrade names the rows and jobs that up rounds", async () => {
 test.each([
   ["would be invalid in release 2 after conversions.toCents", (euros: number) => euros],
   ["throws \\(.*no rate", () => expect.unreachable("no rate")],
-  ["calls Date.now", () => Date.now()],
   ["calls Math.random", () => Math.round(Math.random())],
 ])("a start is refused if up %s, and the former code still starts", async (reason, up) => {
   const shop = await Shop.open();
@@ -135,15 +134,6 @@ test.each([
   );
   await shop.run(1);
   expect((await shop.http("/queries/Total", { id: 0 }))[1].euros).toBe(19.99);
-});
-
-test("the upgrade refuses an up whose result is another today", async () => {
-  const shop = await Shop.open();
-  const today = Date.now();
-  const up = (euros: number) => toCents.up(euros) + Number(Math.abs(Date.now() - today) < 86_400_000);
-  await expect(shop.run(2, { toCents: { up, down: null } })).rejects.toThrow(
-    "calls Date.now() and gives another result",
-  );
 });
 
 test("up may read the clock if its result does not depend on it", async () => {

@@ -225,7 +225,7 @@ test("a server refuses such an upgrade at its start", async () => {
   await expect(deployed).rejects.toThrow(/migrations.split .*firstname is not a field/);
 });
 
-test("a step that can never run is recognized by what it does, whatever its parameters are", async () => {
+test("a new table has no rows, so its migration may have no up", async () => {
   const { second } = await twoReleases(
     schema,
     "  cards:",
@@ -233,8 +233,6 @@ test("a step that can never run is recognized by what it does, whatever its para
     ...declared("tags"),
   );
   const make = (split: unknown) => () => second.service({ ...handlers, migrations: { split } });
-  const step = ({ id }: Untyped, { tables }: Untyped) => tables.tags.put({ id });
-  for (const used of [step, (...args: [Untyped, Untyped]) => step(...args), (row: Untyped) => row])
-    expect(make(used)).toThrow("migrations.split would never run");
-  for (const empty of [() => {}, (_: Untyped) => {}, () => expect.unreachable()]) expect(make(empty)).not.toThrow();
+  for (const split of [() => {}, { up() {}, down() {} }]) expect(make(split)).toThrow("has an up that would never run");
+  expect(make({ down() {} })).not.toThrow();
 });

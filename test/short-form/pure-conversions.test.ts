@@ -1,10 +1,11 @@
+/** The rules for conversions in a log before format 6. */
 import { expect, test, vi } from "vitest";
-import { pure } from "../../runtime/service/conversions/purity.ts";
+import { callAsPure } from "../../runtime/service/old-formats/pure-conversions.ts";
 import { withoutRandomness } from "../../runtime/testing/randomness-traps.ts";
 
 const DUE = Date.UTC(2030, 0, 2);
 const convert = (up: (value: { due: string; tags: string[] }) => unknown) =>
-  pure("conversions.toTime.up", up as never)({ make: () => ({ due: "2030-01-02", tags: ["a"] }), isDryRun: false });
+  callAsPure("conversions.toTime.up", up as never, () => ({ due: "2030-01-02", tags: ["a"] })).result();
 
 test("a conversion may read the clock if its result does not depend on it", () => {
   const result = convert(({ due, tags }) => {

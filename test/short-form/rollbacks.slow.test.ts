@@ -108,12 +108,6 @@ timers:`,
     queries: { List: (_: Untyped, { tables }: Untyped) => ({ issues: tables.names.range().map(() => issue) }) },
     migrations: { split: { up, down() {} }, join: { down } },
   };
-  expect(() => second.service({ ...handlers, migrations: { split: { up, down }, join: { down } } })).toThrow(
-    "migrations.split.down would never run, because the table tags is removed",
-  );
-  expect(() => second.service({ ...handlers, migrations: { split: up, join: up } })).toThrow(
-    "migrations.join would never run, because the table names is new",
-  );
   await deploy(second, own, MANUAL);
   const client = await connect(second);
   for (const call of [() => client.list(), () => client.remind({ id: 1 })])

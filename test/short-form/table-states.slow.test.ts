@@ -4,7 +4,7 @@ import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
 import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import { Deployment } from "../support/deployment.ts";
-import { serveOlderVersions } from "../support/older-versions.ts";
+import { beginUpgrade, serveOlderVersions } from "../support/older-versions.ts";
 import { post } from "../support/post.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 import { deployed } from "./deployed.ts";
@@ -45,7 +45,7 @@ const events: Readonly<Record<string, Use>> = {
 
 const periods: Readonly<Record<string, (machine: Untyped) => Promise<unknown>>> = {
   before: async () => {},
-  "at the switch": (machine) => machine.upgrade(2, { wait: false }),
+  "at the switch": (machine) => beginUpgrade(machine, 2),
   after: (machine) => machine.upgrade(),
   "rolled back": (machine) => machine.upgrade().then(() => machine.upgrade(1)),
 };
@@ -123,7 +123,7 @@ test("a cancelled migration skips the same handlers", async () => {
   const migrations = { fill: { up, changed: { items: "skip" } } };
   const own = { ...handlersOf(change), migrations, changed: { items: addToTotal } };
   const machine = await beforeUpgrade(await buildOf(change), own, withBatchedMigrations);
-  await machine.upgrade(2, { wait: false });
+  await beginUpgrade(machine, 2);
   await machine.operator.put("triggers", { id: 1 });
   await machine.advance(10);
   await machine.upgrade(1);

@@ -84,7 +84,7 @@ test.each([
   const { second } = await twoReleases(schema + edition, ...additions);
   const migrator = migratorOf(second.service({ ...handlers, versionChanged }, { upgrade: "manual" }));
   const log = { format: 5, version: 1 };
-  migrator?.follow(log);
+  migrator?.follow(log, () => undefined);
   expect(migrator?.ahead).toEqual(ahead);
   log.format = 6;
   expect(migrator?.ahead).toEqual({ mode: "Shared" });

@@ -1,5 +1,6 @@
 import { onTestFinished, vi } from "vitest";
 import { ServiceMigrator } from "../../runtime/service/upgrades/service-migrator.ts";
+import { TestLog } from "../../runtime/testing/test-log.ts";
 
 /**
  * Keeps each server of this test from upgrading at its start, and lets it activate older versions as `--roll-back` does. The test
@@ -8,4 +9,13 @@ import { ServiceMigrator } from "../../runtime/service/upgrades/service-migrator
 export function serveOlderVersions(): void {
   const spy = vi.spyOn(ServiceMigrator.prototype, "rolls").mockReturnValue(true);
   onTestFinished(() => spy.mockRestore());
+}
+
+/** Like `machine.upgrade`, but resolves at the entry of the change. `machine.advance` then runs its batches. */
+export function beginUpgrade(machine: { upgrade(version: number): Promise<void> }, version: number): Promise<void> {
+  const { change } = TestLog.prototype;
+  const spy = vi.spyOn(TestLog.prototype, "change").mockImplementationOnce(function (this: TestLog, given) {
+    return change.call(this, given, false);
+  });
+  return machine.upgrade(version).finally(() => spy.mockRestore());
 }

@@ -1,6 +1,7 @@
 import type { Passes } from "hawser/service";
 import { expect, test } from "vitest";
 import { begin, build, count, mail, type Own, START, schemaOf, type Types } from "../support/club.ts";
+import { beginUpgrade } from "../support/older-versions.ts";
 
 type Step = NonNullable<Passes<Types>["users"]>;
 
@@ -46,9 +47,9 @@ test("calling off a migration restores no rows from the undo log of the one befo
     const migrations = { 2: { up: { counts: doubled }, down: { counts: stalling } } };
     const { machine, run, rows } = await begin(built, { migrations }, IN_BATCHES);
     await run(({ tables }) => IDS.map((id) => tables.counts.put(count(id, { paid: id }))));
-    await machine.upgrade(2, { wait: false });
+    await beginUpgrade(machine, 2);
     await machine.advance(batches);
-    await machine.upgrade(1, { wait: false });
+    await beginUpgrade(machine, 1);
     await machine.advance(10);
     await machine.upgrade(2);
     const paid = rows("counts").map((row) => row["paid"]);

@@ -1,6 +1,7 @@
 import type { Passes } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { begin, build, count, mail, type Own, START, schemaOf, type Types } from "../support/club.ts";
+import { beginUpgrade } from "../support/older-versions.ts";
 
 const built = await build(schemaOf(2));
 const up: Passes<Types> = { users: (row, { tables }) => tables.people.put(row) };
@@ -17,7 +18,7 @@ async function club(own: Own, addresses = MAILS, hasBatches = false) {
 
 test("rows get a new key at one entry, forwards and back", async () => {
   const { machine, run, rows } = await club({ migrations: { 2: { up, down } } });
-  await machine.upgrade(2, { wait: false });
+  await beginUpgrade(machine, 2);
   expect(await run(({ tables }) => mails(tables.people.range()))).toBe("abcde");
   await machine.upgrade(1);
   expect([mails(rows("users")), rows("people"), machine.figures.timers]).toEqual(["edcba", [], 0]);
@@ -25,14 +26,14 @@ test("rows get a new key at one entry, forwards and back", async () => {
 
 test("a migration that 0.5.0 has begun goes on in batches, forwards and back, while other tables are used", async () => {
   const { machine, session, run, rows, timers } = await club({ migrations: { 2: { up, down } } }, MAILS, true);
-  await machine.upgrade(2, { wait: false });
+  await beginUpgrade(machine, 2);
   expect(mails(rows("people"))).toBe("de");
   await run(({ tables }) => tables.counts.put(count(1)));
   await expect(run(({ tables }) => tables.people.has("a"))).rejects.toThrow("the table people is being migrated");
   await expect(run(({ tables }) => tables.users.delete(4))).rejects.toThrow("the table users is being migrated");
   await machine.advance(10);
   expect([mails(rows("people")), rows("users"), timers()]).toEqual(["abcde", [], []]);
-  await machine.upgrade(1, { wait: false });
+  await beginUpgrade(machine, 1);
   expect(mails(rows("users"))).toBe("ba");
   await machine.advance(10);
   expect([mails(rows("users")), rows("people"), machine.figures.timers]).toEqual(["edcba", [], 0]);
@@ -41,11 +42,11 @@ test("a migration that 0.5.0 has begun goes on in batches, forwards and back, wh
 
 test("the rollback waits until the removed table is empty, so that no deleted row returns", async () => {
   const { machine, run, rows } = await club({ migrations: { 2: { up, down } } });
-  await machine.upgrade(2, { wait: false });
+  await beginUpgrade(machine, 2);
   await run(({ tables }) => MAILS.map((mail) => tables.people.delete(mail)));
   expect(rows("users")).not.toEqual([]);
   await expect(run(({ tables }) => tables.users.size)).rejects.toThrow("the table users is being migrated");
-  await expect(machine.upgrade(1, { wait: false })).rejects.toThrow(
+  await expect(beginUpgrade(machine, 1)).rejects.toThrow(
     "the change to version 2 has not yet deleted the old rows of users",
   );
   await machine.upgrade(1);
@@ -82,7 +83,7 @@ test("a timer that meets a closed table fires after the migration", async () => 
   };
   const { machine, run, rows } = await club({ migrations: { 2: { up } }, timers }, MAILS, true);
   await run(({ timers }) => timers.tick.set(1, START + 1));
-  await machine.upgrade(2, { wait: false });
+  await beginUpgrade(machine, 2);
   await machine.advance(1_001);
   expect(mails(rows("people"))).toBe("bcde");
 });
@@ -154,7 +155,7 @@ test("a migration that 0.5.0 has begun and that stalls loses no row, and goes on
   };
   const { machine, run, operator, rows, timers } = await club({ migrations: { 2: { up: { users } } } }, MAILS, true);
   const put = (row: Record<string, unknown>) => operator.put("users", row);
-  await machine.upgrade(2, { wait: false });
+  await beginUpgrade(machine, 2);
   await expect(put({ id: 3, mail: "x" })).rejects.toThrow("is being migrated");
   await run(({ tables }) => tables.counts.put(count(1)));
   await machine.advance(5_000);

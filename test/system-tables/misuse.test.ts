@@ -1,4 +1,5 @@
 /** What a service refuses when its author, a handler or an operator gives it something wrong. */
+
 import { jobState, service } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
@@ -8,6 +9,7 @@ import { ServiceMessages } from "../../runtime/service/messages/service-messages
 import { timerNamed } from "../../runtime/service/transactions/timer-names.ts";
 import { beginTest } from "../../runtime/testing/test-machine.ts";
 import { begin, build, type Context, clubOf, count, mail, type Own, START, schemaOf } from "../support/club.ts";
+import { beginUpgrade } from "../support/older-versions.ts";
 
 const built = await build(schemaOf(2));
 const withDefinition = (changes: object) => ({ ...built, definition: { ...built.definition, ...changes } });
@@ -175,7 +177,7 @@ test("a row with a version is not imported while a migration that 0.5.0 has begu
       onlyNew: false,
     });
   await put([1, 2, 3, 4, 5]);
-  await machine.upgrade(2, { wait: false });
+  await beginUpgrade(machine, 2);
   await expect(put([0])).rejects.toThrow("being migrated");
 });
 

@@ -1,6 +1,7 @@
 import type { Passes } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { begin, build, type Context, count, type Own, START, schemaOf, type Types } from "../support/club.ts";
+import { beginUpgrade } from "../support/older-versions.ts";
 
 // Counters get a `note` in version 2, and swap `old` and that note for `fresh` in version 3. Only version 2 has `people`.
 const built = await build(
@@ -131,7 +132,7 @@ describe("in a migration that 0.5.0 has begun, a row keeps a removed field until
     const counts: Pass = (row, context) =>
       row["old"] === "e" && context.atUnixMs > START ? JSON.parse("{") : toFresh(row, context);
     const { machine, operator, rows } = await club({ migrations: { 3: { up: { counts } } } }, false, true);
-    await machine.upgrade(3, { wait: false });
+    await beginUpgrade(machine, 3);
     await machine.advance(5_000);
     await operator.put("counts", count(4, { old: "x" }));
     await machine.advance(10_000);
@@ -145,7 +146,7 @@ describe("in a migration that 0.5.0 has begun, a row keeps a removed field until
       tables.users.delete(id);
     };
     const { machine, run } = await club({ migrations: { 3: { up: { users } } } }, true, true);
-    await machine.upgrade(3, { wait: false });
+    await beginUpgrade(machine, 3);
     await expect(run((context) => touch({ id: 4 }, context))).rejects.toThrow("the table counts is being migrated");
     await machine.advance(100);
     await run((context) => touch({ id: 4 }, context));
@@ -230,9 +231,9 @@ test("a rollback waits until a table from in between is empty, so that no delete
     },
     true,
   );
-  await machine.upgrade(3, { wait: false });
+  await beginUpgrade(machine, 3);
   while (rows("users").length > 0) await machine.advance(1);
-  await expect(machine.upgrade(1, { wait: false })).rejects.toThrow("has not yet deleted the old rows of people");
+  await expect(beginUpgrade(machine, 1)).rejects.toThrow("has not yet deleted the old rows of people");
 });
 
 test.each<[string, Own]>([

@@ -1,6 +1,7 @@
 import type { Passes } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { begin, build, type Context, count, mail, type Own, START, schemaOf, type Types } from "../support/club.ts";
+import { beginUpgrade } from "../support/older-versions.ts";
 import { jobId } from "./job-ids.ts";
 
 type Step = NonNullable<Passes<Types>["users"]>;
@@ -36,7 +37,7 @@ async function stalled(own: Own = {}, prepare: (context: Context) => unknown = (
     [0, 1, 2, 3, 4].map((id) => context.tables.users.put({ id, mail: `${id}` })),
     prepare(context),
   ]);
-  await machine.upgrade(2, { wait: false });
+  await beginUpgrade(machine, 2);
   await machine.advance(1);
   const notes = () =>
     rows("people")

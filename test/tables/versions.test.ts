@@ -11,6 +11,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { decodeTablesMessage } from "../../generated/tables/codec.ts";
 import { type AnyTypes, type BuiltService, buildService } from "../support/build-service.ts";
 import { newDirectory } from "../support/directories.ts";
+import { beginUpgrade } from "../support/older-versions.ts";
 import { ScriptedTable } from "../support/scripted-table.ts";
 
 /** Three releases of one service: the second adds a field and replaces a table, the third retires version 1. */
@@ -190,7 +191,7 @@ test("many rows are written anew over several entries, and a restore in between 
   const session = await machine.session();
   for (const id of [1, 2, 3]) await session.submit({ type: "Add", user: { id } });
   const now = () => stamps(made[0] as ReturnType<typeof users>);
-  await machine.upgrade(2, { wait: false });
+  await beginUpgrade(machine, 2);
   expect(now()).toBe("1v2 1v2 1v1 2v1 2v1 2v1 3v2 3v2 3v2");
   await machine.advance(1);
   expect(now()).toBe("1v2 1v2 1v2 2v1 2v1 3v2 3v2 3v2");

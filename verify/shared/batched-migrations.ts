@@ -14,9 +14,9 @@ export function withBatchedMigrations<Machine extends StateMachine>(
   const { follow, needsBuild, build } = Object.getPrototypeOf(migrator) as Migrator;
   const modeOf = system.modeOf.bind(system);
   let log: LogState;
-  migrator.follow = (given) => {
+  migrator.follow = (given, clock) => {
     log = given;
-    follow.call(migrator, given);
+    follow.call(migrator, given, clock);
   };
   migrator.build = (input) => {
     if ((input.checks?.mode as string) !== "Ordered") return build.call(migrator, input);

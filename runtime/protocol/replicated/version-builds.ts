@@ -26,6 +26,11 @@ export class VersionBuilds {
     this.#parts = parts;
   }
 
+  /** The time of the build whose code is running now. */
+  get runningUnixMs(): number | undefined {
+    return this.#present?.runningUnixMs;
+  }
+
   begin(to: number, inputs: BuildInputs, checks?: BuildChecks): VersionBuild {
     this.discard();
     this.#present = new VersionBuild(this.#parts, to, inputs, checks);
@@ -52,6 +57,8 @@ export class VersionBuild {
   readonly to: number;
   /** Why the version cannot be activated. It is final once `advance` has returned true. */
   problem: { readonly text: string; readonly cause?: unknown } | undefined;
+  /** Set during `advance`. */
+  runningUnixMs: number | undefined;
   readonly #parts: Parts;
   readonly #inputs: BuildInputs;
   readonly #start: Pick<ServiceState, "lastId" | "limits"> & { readonly lastWorkId: number };
@@ -104,6 +111,7 @@ export class VersionBuild {
   /** Handles a few rows. Returns whether the build is over. */
   advance(): boolean {
     if (this.#isOver) return true;
+    this.runningUnixMs = this.#inputs.at;
     try {
       const next = this.#state.work.next();
       if (next.done !== true) return false;
@@ -111,6 +119,8 @@ export class VersionBuild {
     } catch (error) {
       const { message, cause } = error as Error;
       this.problem = { text: message, cause: cause ?? error };
+    } finally {
+      this.runningUnixMs = undefined;
     }
     this.#isOver = true;
     return true;

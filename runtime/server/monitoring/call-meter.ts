@@ -95,7 +95,6 @@ export class CallMeter implements CallWatcher {
     this.#warned.add(key);
     const facts = { handler: path, problem: error.message, at };
     if (topic === "fetch") this.#report({ type: "handlerLeftover", ...facts });
-    else if (topic === "migration") this.#report({ type: "migrationWarning", ...facts });
     else this.#report({ type: "handlerWarning", topic, ...facts });
   }
 }

@@ -2,10 +2,9 @@
 import { converted } from "../../wire/json/converted-values.ts";
 import type { JsonField, JsonRecordShape, JsonShapes } from "../../wire/json/shapes.ts";
 import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
-import { resolved } from "../inspection/row-shapes.ts";
+import { fieldsIn, resolved } from "../inspection/row-shapes.ts";
 import { stateJsonOf } from "../inspection/state-json.ts";
 import type { Row } from "../tables/stored-table.ts";
-import { fieldsIn } from "../unfilled/new-fields.ts";
 
 export class RowFields {
   readonly #table: TableDefinition;

@@ -16,7 +16,6 @@ export class HandlerWarnings {
   readonly #counts: Record<HandlerWarning["topic"], number[]> = {
     clock: [],
     fetch: [],
-    migration: [],
   };
 
   constructor(watchers: readonly CallWatcher[]) {

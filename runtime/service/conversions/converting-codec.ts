@@ -6,8 +6,8 @@
 import type { JsonUnionShape } from "../../wire/json/shapes.ts";
 import { WireError } from "../../wire/wire-error.ts";
 import type { FamilyCodec, Message, ServiceFamily } from "../definition.ts";
+import { hasUnfilled } from "../old-formats/unfilled/new-fields.ts";
 import { rowIn } from "../tables/stored-table.ts";
-import { hasUnfilled } from "../unfilled/new-fields.ts";
 import { ConversionError } from "./conversion-error.ts";
 import type { Fields } from "./field-converter.ts";
 import { Obstacle } from "./obstacle.ts";

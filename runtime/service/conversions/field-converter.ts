@@ -33,9 +33,9 @@ export class FieldConverter {
     this.#remaining = [...from.filter((field) => !replaced.includes(field)), ...to];
   }
 
-  up(given: Fields, copy: Fields, isDryRun = false): void {
+  up(given: Fields, copy: Fields): void {
     const { from, to, via, since } = this.#site;
-    this.#apply("up", from, given, to, copy, isDryRun);
+    this.#apply("up", from, given, to, copy);
     for (const field of this.#removed) copy[field] = undefined;
     for (const field of this.#required) {
       if (given[field] === undefined || given[field] === copy[field] || this.#agree([field], since, given, copy))
@@ -71,7 +71,7 @@ export class FieldConverter {
   /** Like `up`, but also throws if `down` is wrong, or at a loss that the author has not allowed. */
   upExactly(given: Fields, copy: Fields): void {
     const { via } = this.#site;
-    this.up(given, copy, true);
+    this.up(given, copy);
     if (this.#removed.length === 0) return;
     const loss = this.#functions.has(via, "down") ? this.#lossInRoundTrip(given, copy) : this.#totalLoss(given, copy);
     if (loss === undefined || this.#functions.rounds(via)) return;
@@ -107,14 +107,7 @@ export class FieldConverter {
   }
 
   /** One field is passed as its value, and several as an object. */
-  #apply(
-    way: Way,
-    inputs: readonly string[],
-    given: Fields,
-    outputs: readonly string[],
-    copy: Fields,
-    isDryRun = false,
-  ): void {
+  #apply(way: Way, inputs: readonly string[], given: Fields, outputs: readonly string[], copy: Fields): void {
     const { via, keys, skipsAbsent } = this.#site;
     const argumentOf = (field: string) => this.#values.argument(field, given[field], way === "up");
     const make = () =>
@@ -122,7 +115,7 @@ export class FieldConverter {
         ? argumentOf(inputs[0] as string)
         : Object.fromEntries(inputs.map((field) => [keys[field], argumentOf(field)]));
     const isAbsent = inputs.length === 1 && given[inputs[0] as string] === undefined;
-    const output = skipsAbsent && isAbsent ? undefined : this.#functions.call(via, way, { make, isDryRun });
+    const output = skipsAbsent && isAbsent ? undefined : this.#functions.call(via, way, make);
     let unknown: string | undefined;
     if (outputs.length === 1) {
       if (skipsAbsent && !isAbsent && output === undefined) throw this.#wrongResult(way, "nothing");

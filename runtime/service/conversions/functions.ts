@@ -1,20 +1,26 @@
+import { hasBuilds } from "../../protocol/replicated/format-features.ts";
+import type { LogClock, LogState } from "../../protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { checkKeys, describe } from "../../shell/check-options.ts";
+import { callAsPure } from "../old-formats/pure-conversions.ts";
+import { ConversionCall, type Convert } from "./conversion-call.ts";
 import { Obstacle } from "./obstacle.ts";
 import type { ConversionSite } from "./plan.ts";
-import { type ConversionInput, type PureConvert, pure } from "./purity.ts";
 
 export type Way = "up" | "down";
 
-type Convert = (value: unknown) => unknown;
+/** Returns a new copy of the argument, because a conversion may change it. */
+type ConversionInput = () => unknown;
 type Pair = { readonly up?: Convert; readonly down?: Convert | null; readonly rounds?: boolean };
 
 /** The functions that a service's author has written for its conversions. */
 export class ConversionFunctions {
   /** The functions by conversion and direction. They throw only `Obstacle`. */
-  readonly handlers: Record<string, { readonly [Name in Way]?: PureConvert }> = {};
+  readonly handlers: Record<string, { readonly [Name in Way]?: (input: ConversionInput) => unknown }> = {};
   /** Returns the service's runner, unless a handler is running, whose call the conversion is a part of. */
   runner: (() => { convert(name: string, way: Way, input: ConversionInput): unknown } | undefined) | undefined;
+  /** The log that the service follows, once it has one. */
+  log: { readonly state: LogState; readonly clock: LogClock } | undefined;
   readonly #pairs: Readonly<Record<string, Pair | undefined>>;
 
   /** Throws `InvalidArgumentError` unless there is exactly one `up` for each conversion, and a `down` where one is needed. */
@@ -36,8 +42,8 @@ export class ConversionFunctions {
           `the handler ${path}.down is missing. Old clients and a rollback need it, and it shows the values that up rounds. If the old value cannot be computed, write down: null`,
         );
       this.handlers[name] = {
-        up: pure(`${path}.up`, up.bind(pair)),
-        ...(down && { down: pure(`${path}.down`, down.bind(pair)) }),
+        up: this.#handlerOf(`${path}.up`, up.bind(pair)),
+        ...(down && { down: this.#handlerOf(`${path}.down`, down.bind(pair)) }),
       };
     }
   }
@@ -61,6 +67,14 @@ export class ConversionFunctions {
     if (run === undefined) throw new Obstacle(`conversions.${name} has no ${way}`);
     const runner = this.runner?.();
     return runner === undefined ? run(input) : runner.convert(name, way, input);
+  }
+
+  #handlerOf(path: string, convert: Convert): (input: ConversionInput) => unknown {
+    return (input) => {
+      const { log } = this;
+      if (log !== undefined && !hasBuilds(log.state.format)) return callAsPure(path, convert, input).result();
+      return new ConversionCall(path, convert, input(), log?.clock()).result();
+    };
   }
 }
 

@@ -8,7 +8,7 @@ import type { ConversionFunctions } from "./functions.ts";
 import { Obstacle } from "./obstacle.ts";
 import type { ConversionPlan, ConversionSite, RemovalSite } from "./plan.ts";
 
-/** `upExactly` is for dry runs, and `downWithLoss` for the rows of a rollback. */
+/** `upExactly` is for the checks of an upgrade, and `downWithLoss` for the rows of a rollback. */
 export type Direction = "up" | "upExactly" | "down" | "downWithLoss";
 
 export interface ReleaseStep {

@@ -97,3 +97,25 @@ export function jsonText(json: unknown): string {
   if (Array.isArray(json)) return `[${json.map(jsonText)}]`;
   return `{${Object.entries(json).map(([key, entry]) => `${JSON.stringify(key)}:${jsonText(entry)}`)}}`;
 }
+
+/** The fields of a shape at any depth, but not those within a field that `isLeaf` selects. */
+export function fieldsIn(
+  shape: JsonShape,
+  shapes: JsonShapes,
+  isLeaf: (field: JsonField) => boolean = () => false,
+): readonly JsonField[] {
+  const reached = new Set<JsonShape | undefined>([shape]);
+  const fields: JsonField[] = [];
+  // The loop also visits what it adds to the set, and visits each shape once, because a type can contain itself.
+  for (const next of reached) {
+    if (next === undefined) continue;
+    if (next.kind === "named") reached.add(shapes[next.name]);
+    if (next.kind === "union") for (const name of Object.values(next.cases)) reached.add(shapes[name]);
+    if ("item" in next) reached.add(next.item);
+    for (const field of next.kind === "record" ? next.fields : []) {
+      fields.push(field);
+      if (!isLeaf(field)) reached.add(field.shape);
+    }
+  }
+  return fields;
+}

@@ -3,9 +3,9 @@ import { hasCommonRules } from "../../protocol/replicated/format-features.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
 import { editionOf } from "../../release/old-editions.ts";
-import type { HandlerCall } from "../unfilled/handler-call.ts";
-import type { FormerPlan, MigrationPlans, ReleasePlan } from "../unfilled/plans.ts";
 import type { FormerKeys } from "./former-rules.ts";
+import type { HandlerCall } from "./unfilled/handler-call.ts";
+import type { FormerPlan, MigrationPlans, ReleasePlan } from "./unfilled/plans.ts";
 
 /** `undefined` from format 6 on, and for code that runs only its own release. */
 export function formerPlanIn(

@@ -8,10 +8,10 @@ import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
 import { isLockedTable } from "../../protocol/shared/locked-tables.ts";
 import { escapedEnding } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import type { WaitingEvents } from "../old-formats/batches/waiting-events.ts";
 import type { Context } from "../service-code.ts";
 import type { Transactor } from "../transactions/transactor.ts";
 import type { SystemTables } from "./system-tables.ts";
-import type { WaitingEvents } from "./waiting-events.ts";
 
 /** What `reject` throws. It is not a failure of the handler, so `Failures.attempt` rethrows it. */
 export class Rejection extends Error {

@@ -6,15 +6,15 @@ import type {
   WorkContext,
   WorkDoneContext,
 } from "../../protocol/replicated/state-machine.ts";
+import { BatchedMigrations } from "../old-formats/batches/batched-migrations.ts";
+import { type Waiting, WaitingEvents } from "../old-formats/batches/waiting-events.ts";
 import { frameOfClaims } from "../service-guard.ts";
 import type { JobResult, ServiceEvents } from "../transactions/service-events.ts";
 import type { Transactor } from "../transactions/transactor.ts";
 import { Failures, sessionInfoOf, storedSession } from "./failures.ts";
-import { Migrations } from "./migrations.ts";
 import { SystemJobs } from "./system-jobs.ts";
 import type { SystemTables } from "./system-tables.ts";
 import { SystemTimers } from "./system-timers.ts";
-import { type Waiting, WaitingEvents } from "./waiting-events.ts";
 
 /**
  * The rules by which a service loses no timer, job or other event.
@@ -35,7 +35,7 @@ export class SystemRules implements ServiceEvents {
   readonly tables: SystemTables;
   readonly timers: SystemTimers;
   readonly jobs: SystemJobs;
-  readonly migrations: Migrations;
+  readonly migrations: BatchedMigrations;
   readonly waiting: WaitingEvents;
 
   constructor(calls: Transactor, tables: SystemTables) {
@@ -44,7 +44,7 @@ export class SystemRules implements ServiceEvents {
     this.tables = tables;
     this.timers = new SystemTimers(calls, tables, failures);
     this.jobs = new SystemJobs(calls, tables, failures);
-    this.migrations = new Migrations(calls, tables, this.jobs, failures, (waiting, context) =>
+    this.migrations = new BatchedMigrations({ calls, tables, jobs: this.jobs, failures }, (waiting, context) =>
       this.#resume(waiting, context),
     );
   }

@@ -3,6 +3,7 @@ import { hasBuilds } from "../../protocol/replicated/format-features.ts";
 import {
   type BuildInput,
   type FirstCommand,
+  type LogClock,
   type LogState,
   type Migrator,
   type StateBuild,
@@ -119,10 +120,11 @@ export class ServiceMigrator implements Migrator {
     return this.#database.sums.bytes;
   }
 
-  follow(log: LogState): void {
+  follow(log: LogState, clock: LogClock): void {
     this.#log = log;
     this.#code.cursorCiphers.log = log;
-    const { formerDraft } = this.#code.definition;
+    const { formerDraft, conversions } = this.#code.definition;
+    if (conversions !== undefined) conversions.log = { state: log, clock };
     if (formerDraft !== undefined) formerDraft.store = { log, formerKeys: () => this.#database.formerKeys };
   }
 

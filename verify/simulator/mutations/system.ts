@@ -4,7 +4,7 @@ const failures = "../service/system/failures.ts";
 const jobs = "../service/system/system-jobs.ts";
 const lines = "../service/system/ordered-queues.ts";
 const timers = "../service/system/system-timers.ts";
-const migrations = "../service/system/migrations.ts";
+const migrations = "../service/old-formats/batches/batched-migrations.ts";
 const database = "../service/tables/database.ts";
 
 const bugs: readonly Mutation[] = [
@@ -173,8 +173,8 @@ const bugs: readonly Mutation[] = [
     name: "pass-skips-rows",
     doc: "a migration step starts after the last key of the previous step",
     file: migrations,
-    original: "const last = at === 0 ? lastKey(migration, table) : undefined;",
-    mutated: "const last = at === 0 ? lastKey(migration, table) : migration.after && tree.after(undefined)?.[0];",
+    original: "lastKey(migration, table) : undefined);",
+    mutated: "lastKey(migration, table) : migration.after && tree.after(undefined)?.[0]);",
   },
   {
     name: "batch-passes-row-again",
@@ -182,7 +182,7 @@ const bugs: readonly Mutation[] = [
     file: migrations,
     original: "for (let pair = first;",
     mutated:
-      "for (let pair = last && progress.rowsLeft > 1 && migrationStep ? [...tree.walk({ low: last })][0] : first;",
+      "const last = at === 0 && lastKey(migration, table);\nfor (let pair = last && budget.rowsLeft > 1 ? [...tree.walk({ low: last })][0] : first;",
   },
   {
     name: "field-dropped-before-pass",
@@ -195,29 +195,29 @@ const bugs: readonly Mutation[] = [
     name: "tables-open-before-events",
     doc: "the tables open although timers and results still wait for them",
     file: migrations,
-    original: "if (migrationStep === undefined && this.#tables.waiting.size > 0) {",
-    mutated: 'if (migrationStep === undefined && this.#tables.waiting.size > 0 && migration.step.type !== "Resume") {',
+    original: "    if (tables.waiting.size > 0) {",
+    mutated: 'if (tables.waiting.size > 0 && migration.step.type !== "Resume") {',
   },
   {
     name: "newest-event-first",
     doc: "the events that have waited for a migration run in the reverse order",
-    file: "../service/system/waiting-events.ts",
+    file: "../service/old-formats/batches/waiting-events.ts",
     original: "Math.max(at, this.#tables.waiting.first({ reverse: true })?.at ?? at)",
     mutated: "(this.#tables.waiting.first()?.at ?? at) - 1",
   },
   {
     name: "undo-stops-early",
     doc: "calling off a migration takes back only its last batch",
-    file: "../service/system/undo-log.ts",
+    file: "../service/old-formats/batches/undo-log.ts",
     original: "return undoLog.size + undoTimers.size > 0;",
     mutated: "return false;",
   },
   {
     name: "restart-opens-tables",
     doc: "a member that starts during a migration has no closed tables",
-    file: migrations,
-    original: "    this.#failures = failures;\n    this.#closeTables();",
-    mutated: "    this.#failures = failures;",
+    file: "../service/system/row-rewrite.ts",
+    original: "    this.parts = parts;\n    this.closeTables();",
+    mutated: "    this.parts = parts;",
   },
 ];
 

@@ -1,7 +1,7 @@
 /** Works out how each edition ran the release before the newest, because the entries before format 6 replay in that way. */
 import type { AheadCode } from "../../../protocol/replicated/migrator.ts";
 import type { ServiceDefinition } from "../../definition.ts";
-import type { FormerPlan, ReleasePlan } from "../../unfilled/plans.ts";
+import type { FormerPlan, ReleasePlan } from "../../old-formats/unfilled/plans.ts";
 import type { OwnMigration } from "../migration-steps.ts";
 import type { ShortForm } from "../short-handlers.ts";
 

@@ -1,15 +1,15 @@
-import type { BuildChecks, BuildInput } from "../../protocol/replicated/migrator.ts";
-import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import { Draft } from "../build/draft.ts";
-import type { Work } from "../build/work.ts";
-import { existsIn } from "../definition.ts";
-import { Transactions } from "../transactions/transactions.ts";
-import { Findings } from "../upgrades/findings.ts";
-import { KeyChecks } from "../upgrades/key-checks.ts";
-import { checkFit } from "../upgrades/row-checks.ts";
-import { ACCEPT_LOSS } from "../upgrades/row-fit.ts";
-import { checkQueuedJobs, storedMessageProblems } from "../upgrades/stored-message-checks.ts";
-import { rowsLeftIn } from "./former-events.ts";
+import type { BuildChecks, BuildInput } from "../../../protocol/replicated/migrator.ts";
+import { textOfThrown } from "../../../protocol/shared/thrown-text.ts";
+import { Draft } from "../../build/draft.ts";
+import type { Work } from "../../build/work.ts";
+import { existsIn } from "../../definition.ts";
+import { Transactions } from "../../transactions/transactions.ts";
+import { Findings } from "../../upgrades/findings.ts";
+import { KeyChecks } from "../../upgrades/key-checks.ts";
+import { checkFit } from "../../upgrades/row-checks.ts";
+import { ACCEPT_LOSS } from "../../upgrades/row-fit.ts";
+import { checkQueuedJobs, storedMessageProblems } from "../../upgrades/stored-message-checks.ts";
+import { rowsLeftIn } from "../former-events.ts";
 
 /**
  * Why a migration that 0.5.0 has begun cannot be cancelled. The undo log restores the locked tables, but commands have kept

@@ -1,16 +1,16 @@
 /** Works out which tables and fields depend on each release's migrations. */
-import type { AheadCode } from "../../protocol/replicated/migrator.ts";
-import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { lacksFieldOf } from "../../protocol/shared/removed-fields.ts";
-import { wasChecked } from "../../release/old-editions.ts";
-import type { JsonField, JsonRecordShape, JsonShapes } from "../../wire/json/shapes.ts";
-import { existsIn, type ServiceDefinition, type TableDefinition } from "../definition.ts";
-import { resolved } from "../inspection/row-shapes.ts";
-import { fieldsAddedTo } from "../unfilled/new-fields.ts";
-import type { MigrationPlans, ReleasePlan, TablePlan } from "../unfilled/plans.ts";
-import { type OwnMigration, ownMigrations } from "./migration-steps.ts";
-import { formerPlansOf } from "./old-formats/former-plans.ts";
-import type { ShortForm } from "./short-handlers.ts";
+import type { AheadCode } from "../../../protocol/replicated/migrator.ts";
+import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import { lacksFieldOf } from "../../../protocol/shared/removed-fields.ts";
+import { wasChecked } from "../../../release/old-editions.ts";
+import type { JsonField, JsonRecordShape, JsonShapes } from "../../../wire/json/shapes.ts";
+import { existsIn, type ServiceDefinition, type TableDefinition } from "../../definition.ts";
+import { resolved } from "../../inspection/row-shapes.ts";
+import { fieldsAddedTo } from "../../old-formats/unfilled/new-fields.ts";
+import type { MigrationPlans, ReleasePlan, TablePlan } from "../../old-formats/unfilled/plans.ts";
+import { type OwnMigration, ownMigrations } from "../migration-steps.ts";
+import type { ShortForm } from "../short-handlers.ts";
+import { formerPlansOf } from "./former-plans.ts";
 
 /** Whether code runs only its own release, also the previous one, or the previous one without serving it. */
 export type UpgradeMode = "at-start" | "manual" | "roll-back";

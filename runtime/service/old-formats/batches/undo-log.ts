@@ -1,14 +1,14 @@
-import type { RowChange } from "../../../generated/tables/messages.ts";
-import { limitsOf } from "../../protocol/replicated/logged-limits.ts";
-import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
-import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
-import type { FamilyCodec } from "../definition.ts";
-import type { TreeKey } from "../tables/keys.ts";
-import { bytesOf, type RowText, textOf } from "../tables/row-text.ts";
-import { keyPartsOf, rowIn, type StoredTable } from "../tables/stored-table.ts";
-import { keyInJson, keyOfJson } from "../transactions/timer-names.ts";
-import type { Transactor } from "../transactions/transactor.ts";
-import { type SystemRow, type SystemTables, systemCodec } from "./system-tables.ts";
+import type { RowChange } from "../../../../generated/tables/messages.ts";
+import { limitsOf } from "../../../protocol/replicated/logged-limits.ts";
+import type { ApplyContext } from "../../../protocol/replicated/state-machine.ts";
+import { systemCallsOf } from "../../../protocol/replicated/system-calls.ts";
+import type { FamilyCodec } from "../../definition.ts";
+import { type SystemRow, type SystemTables, systemCodec } from "../../system/system-tables.ts";
+import type { TreeKey } from "../../tables/keys.ts";
+import { bytesOf, type RowText, textOf } from "../../tables/row-text.ts";
+import { keyPartsOf, rowIn, type StoredTable } from "../../tables/stored-table.ts";
+import { keyInJson, keyOfJson } from "../../transactions/timer-names.ts";
+import type { Transactor } from "../../transactions/transactor.ts";
 import type { WaitingEvents } from "./waiting-events.ts";
 
 /**

@@ -1,5 +1,5 @@
-import type { AheadCode } from "../../protocol/replicated/migrator.ts";
-import type { JsonField, JsonShapes } from "../../wire/json/shapes.ts";
+import type { AheadCode } from "../../../protocol/replicated/migrator.ts";
+import type { JsonField, JsonShapes } from "../../../wire/json/shapes.ts";
 
 /** Describes the data that the migrations of a short-form service fill. */
 export interface MigrationPlans {

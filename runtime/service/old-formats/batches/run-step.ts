@@ -1,15 +1,15 @@
-import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
-import { stepFailureStart } from "../../protocol/shared/old-protocols/error-texts.ts";
-import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import { type PutListener, StepGuard } from "../build/step-guard.ts";
-import { existsIn } from "../definition.ts";
-import type { Context } from "../service-code.ts";
-import type { TreeKey } from "../tables/keys.ts";
-import type { StoredTable } from "../tables/stored-table.ts";
-import type { Transactor } from "../transactions/transactor.ts";
-import { rowName } from "../upgrades/row-fit.ts";
+import { systemCallsOf } from "../../../protocol/replicated/system-calls.ts";
+import { stepFailureStart } from "../../../protocol/shared/old-protocols/error-texts.ts";
+import { textOfThrown } from "../../../protocol/shared/thrown-text.ts";
+import { type PutListener, StepGuard } from "../../build/step-guard.ts";
+import { existsIn } from "../../definition.ts";
+import type { Context } from "../../service-code.ts";
+import type { StepDefinition } from "../../system/migration-steps.ts";
+import type { TreeKey } from "../../tables/keys.ts";
+import type { StoredTable } from "../../tables/stored-table.ts";
+import type { Transactor } from "../../transactions/transactor.ts";
+import { rowName } from "../../upgrades/row-fit.ts";
 import { laterStep, rowVersionsAt } from "./migrated-rows.ts";
-import type { StepDefinition } from "./migration-steps.ts";
 
 /** Calls a migration step with one row. Throws if the step throws, or if it would lose a row. */
 export function runStep(

@@ -1,34 +1,28 @@
-import type { ApplyContext, RuleReader } from "../../protocol/replicated/state-machine.ts";
-import { systemCallsOf } from "../../protocol/replicated/system-calls.ts";
-import { awaitsUpgradeError } from "../../protocol/shared/locked-tables.ts";
-import { withRefusal } from "../../protocol/shared/refusal.ts";
-import { formerPlanIn, mayBeHidden, refusingPlan, wasHidden } from "../old-formats/former-guards.ts";
-import type { FormerKeys } from "../old-formats/former-rules.ts";
-import type { RowOrder } from "../tables/row-order.ts";
-import type { Row, StoredTable } from "../tables/stored-table.ts";
+import type { ApplyContext, RuleReader } from "../../../protocol/replicated/state-machine.ts";
+import { systemCallsOf } from "../../../protocol/replicated/system-calls.ts";
+import { awaitsUpgradeError } from "../../../protocol/shared/locked-tables.ts";
+import { withRefusal } from "../../../protocol/shared/refusal.ts";
+import type { RowOrder } from "../../tables/row-order.ts";
+import type { Row, StoredTable } from "../../tables/stored-table.ts";
+import { formerPlanIn, mayBeHidden, refusingPlan, wasHidden } from "../former-guards.ts";
+import type { FormerKeys } from "../former-rules.ts";
 import type { HandlerCall } from "./handler-call.ts";
-import { type FieldTrap, trapFields, UNFILLED } from "./new-fields.ts";
+import { trapFields, UNFILLED } from "./new-fields.ts";
 import type { FormerPlan, MigrationPlans, ReleasePlan, TablePlan } from "./plans.ts";
 
 /** A write, or a read by a table's key or by one of its indexes. */
 export type TableAccess = "write" | RowOrder;
 
-/** The call that is running. */
-export interface WarnedCall extends HandlerCall {
-  warnOfMigration(problem: string): void;
-}
-
 /** How a table awaits the upgrade for one call. */
 interface Awaited {
   readonly release: ReleasePlan;
   readonly plan: TablePlan;
-  readonly onlyWarns: boolean;
 }
 
 /** The part of `Database` that this class needs. */
 interface Host {
   readonly formerKeys: FormerKeys;
-  readonly meter: WarnedCall | undefined;
+  readonly meter: HandlerCall | undefined;
   readonly activeVersion: number;
   readonly opensAll: boolean;
   readonly isDraft: boolean;
@@ -40,7 +34,7 @@ interface Host {
  * Keeps handlers from the tables and fields that a migration has yet to fill, where they would take an empty table or a
  * fallback for data.
  *
- * While the previous release is active, a call that needs the data is refused. The outcomes of a log must not change, so in
+ * Before format 6 of the log, code served the release before its migrations; today only a test does. Meanwhile a call that needs the data is refused. The outcomes of a log must not change, so in
  * a log that holds only for entries with the field `ahead`.
  */
 export class UnfilledData {
@@ -60,27 +54,20 @@ export class UnfilledData {
     if (call === undefined) return;
     const awaited = this.#awaitedBy(call, table);
     if (awaited === undefined) return;
-    const { plan, release, onlyWarns } = awaited;
+    const { plan, release } = awaited;
     const lacksRows = plan.isNew && (access === "write" || this.#mayGetRows(release, reader));
     const lacksFields = access === "write" ? plan.isReadOnly : isUnfilledIndex(table, access, plan);
     if (!lacksRows && !lacksFields) return;
-    const problem = this.#problem(table, lacksRows ? "rows" : "fields");
-    if (!onlyWarns) throw this.#host.failCall(awaitsUpgradeError(problem));
-    this.#warn(call, problem);
+    throw this.#host.failCall(awaitsUpgradeError(this.#problem(table, lacksRows ? "rows" : "fields")));
   }
 
   /** Makes the unfilled fields of a row that was just decoded fail the call that reads them. */
   protect(table: StoredTable, row: Row, call: HandlerCall): void {
-    const awaited = this.#awaitedBy(call, table);
-    if (awaited !== undefined) {
-      const { plan, onlyWarns } = awaited;
-      const read: FieldTrap["read"] = (field, value) => {
-        if (!onlyWarns) return this.#readAwaited(table, field);
-        this.#warn(call, this.#problem(table, `field ${field}`));
-        return value;
-      };
-      this.#trap(table, row, { fields: plan.unfilledFields, onlyWarns, read });
-    }
+    const fields = this.#awaitedBy(call, table)?.plan.unfilledFields;
+    if (fields === undefined || fields.size === 0) return;
+    const { shapes } = this.#plans;
+    const read = (field: string) => this.#readAwaited(table, field);
+    trapFields({ row }, shapes[table.definition.message], { shapes, fields, read });
   }
 
   /** Makes watches run again, because a table's state changes with the version even where its rows do not. */
@@ -122,12 +109,12 @@ export class UnfilledData {
     if (plan === undefined) return undefined;
     if (former !== undefined) {
       const refusing = refusingPlan(former, call, name);
-      return { release: refusing ?? release, plan, onlyWarns: refusing === undefined };
+      return refusing && { release: refusing, plan };
     }
     // A member with other code may apply an entry without `ahead` too, and would not refuse the call. No such member
     // can run beside a release that moves data.
     const isShared = context !== undefined && !release.movesData && systemCallsOf(context).aheadMode() === undefined;
-    return { release, plan, onlyWarns: isShared };
+    return isShared ? undefined : { release, plan };
   }
 
   #formerPlanOf({ context }: HandlerCall): FormerPlan | undefined {
@@ -144,12 +131,6 @@ export class UnfilledData {
     return tables.some(({ bytes }) => bytes > 0);
   }
 
-  #warn({ handler }: HandlerCall, problem: string): void {
-    this.#host.meter?.warnOfMigration(
-      `${handler.path} may take a fallback or an empty table for data, because ${problem}`,
-    );
-  }
-
   #readAwaited(table: StoredTable, field: string): unknown {
     const problem = this.#problem(table, `field ${field}`);
     if (this.#host.meter !== undefined) throw this.#host.failCall(awaitsUpgradeError(problem));
@@ -162,11 +143,6 @@ export class UnfilledData {
   #problem({ definition }: StoredTable, what: string): string {
     const release = this.#plans.awaited?.release;
     return `the table ${definition.name} gets its ${what} at the upgrade to release ${release}: run hawser upgrade`;
-  }
-
-  #trap(table: StoredTable, row: Row, trap: Omit<FieldTrap, "shapes">): void {
-    const { shapes } = this.#plans;
-    if (trap.fields.size > 0) trapFields({ row }, shapes[table.definition.message], { shapes, ...trap });
   }
 }
 

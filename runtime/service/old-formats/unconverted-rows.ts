@@ -5,10 +5,10 @@
  */
 import { createHash } from "node:crypto";
 import { WireError } from "../../wire/wire-error.ts";
+import { ConversionError } from "../conversions/conversion-error.ts";
 import { existsIn, isConverted } from "../definition.ts";
 import type { Database } from "../tables/database.ts";
 import { bytesOf } from "../tables/row-text.ts";
-import { ConversionError } from "./conversion-error.ts";
 
 /** `undefined` if no row awaits a conversion up to this release. */
 export function digestOfUnconverted({ definition, stored }: Database, release: number): Uint8Array | undefined {

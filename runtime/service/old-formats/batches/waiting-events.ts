@@ -1,6 +1,6 @@
-import type { Event } from "../../../generated/tables/messages.ts";
-import type { Transactor } from "../transactions/transactor.ts";
-import type { SystemRow, SystemTables } from "./system-tables.ts";
+import type { Event } from "../../../../generated/tables/messages.ts";
+import type { SystemRow, SystemTables } from "../../system/system-tables.ts";
+import type { Transactor } from "../../transactions/transactor.ts";
 
 export type Waiting = SystemRow<"Waiting">;
 

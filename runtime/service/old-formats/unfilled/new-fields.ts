@@ -1,4 +1,5 @@
-import type { JsonField, JsonShape, JsonShapes } from "../../wire/json/shapes.ts";
+import type { JsonField, JsonShape, JsonShapes } from "../../../wire/json/shapes.ts";
+import { fieldsIn } from "../../inspection/row-shapes.ts";
 
 /** The fields that a release adds to a shape, at any depth. */
 export function fieldsAddedTo(shape: JsonShape, shapes: JsonShapes, release: number): readonly JsonField[] {
@@ -6,35 +7,11 @@ export function fieldsAddedTo(shape: JsonShape, shapes: JsonShapes, release: num
   return fieldsIn(shape, shapes, isAdded).filter(isAdded);
 }
 
-/** The fields of a shape at any depth, but not those within a field that `isLeaf` selects. */
-export function fieldsIn(
-  shape: JsonShape,
-  shapes: JsonShapes,
-  isLeaf: (field: JsonField) => boolean = () => false,
-): readonly JsonField[] {
-  const reached = new Set<JsonShape | undefined>([shape]);
-  const fields: JsonField[] = [];
-  // The loop also visits what it adds to the set, and visits each shape once, because a type can contain itself.
-  for (const next of reached) {
-    if (next === undefined) continue;
-    if (next.kind === "named") reached.add(shapes[next.name]);
-    if (next.kind === "union") for (const name of Object.values(next.cases)) reached.add(shapes[name]);
-    if ("item" in next) reached.add(next.item);
-    for (const field of next.kind === "record" ? next.fields : []) {
-      fields.push(field);
-      if (!isLeaf(field)) reached.add(field.shape);
-    }
-  }
-  return fields;
-}
-
 /** Replaces some fields of decoded values by getters, because only a getter shows whether a handler uses a field. */
 export interface FieldTrap {
   readonly shapes: JsonShapes;
   readonly fields: ReadonlySet<JsonField>;
-  readonly onlyWarns: boolean;
-  /** `value` is what the field had. */
-  read(field: string, value: unknown): unknown;
+  read(field: string): unknown;
 }
 
 export function trapFields(value: unknown, shape: JsonShape | undefined, trap: FieldTrap): void {
@@ -75,12 +52,10 @@ export function hasUnfilled(answer: unknown): boolean {
 }
 
 function trapField(record: object, name: string, trap: FieldTrap): void {
-  const decoded: unknown = Reflect.get(record, name);
   Object.defineProperty(record, name, {
-    // A trap that only warns must not change the keys of a row.
-    enumerable: !trap.onlyWarns || Object.hasOwn(record, name),
+    enumerable: true,
     configurable: true,
-    get: () => trap.read(name, decoded),
+    get: () => trap.read(name),
     set: (value) => Object.defineProperty(record, name, { value, writable: true, enumerable: true }),
   });
 }

@@ -1,13 +1,13 @@
-import type { WireError } from "../../wire/wire-error.ts";
-import { existsIn, isConverted, type ServiceDefinition, type TableDefinition } from "../definition.ts";
-import { predates } from "../old-formats/former-rules.ts";
-import type { RowVersions, RowWriter } from "../tables/database.ts";
-import type { TreeKey } from "../tables/keys.ts";
-import type { Row, StoredTable } from "../tables/stored-table.ts";
-import { fieldsLost, firstLost, versionsFrom } from "../upgrades/lost-fields.ts";
-import { differencesOf, pathLostIn } from "../upgrades/row-differences.ts";
-import { rowName } from "../upgrades/row-fit.ts";
-import type { StepDefinition } from "./migration-steps.ts";
+import type { WireError } from "../../../wire/wire-error.ts";
+import { existsIn, isConverted, type ServiceDefinition, type TableDefinition } from "../../definition.ts";
+import type { StepDefinition } from "../../system/migration-steps.ts";
+import type { RowVersions, RowWriter } from "../../tables/database.ts";
+import type { TreeKey } from "../../tables/keys.ts";
+import type { Row, StoredTable } from "../../tables/stored-table.ts";
+import { fieldsLost, firstLost, versionsFrom } from "../../upgrades/lost-fields.ts";
+import { differencesOf, pathLostIn } from "../../upgrades/row-differences.ts";
+import { rowName } from "../../upgrades/row-fit.ts";
+import { predates } from "../former-rules.ts";
 
 /** The progress of the migration steps of a version change. */
 export interface StepPosition {
