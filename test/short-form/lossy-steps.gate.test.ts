@@ -81,6 +81,25 @@ test("a step gives a new field of a record too, in each item of a list", async (
   expect((await upgrade(zipped)).members.get(1).places).toEqual([{ city: "Oslo", zip: "1" }]);
 });
 
+test("a step gives each field of a row that it puts into a new table", async () => {
+  const moved = [
+    "  cards: { fields: { id: id, label: string? } }",
+    "  tags: { was: null, fields: { key: id, label: string? }, key: key }",
+  ];
+  const { second } = await twoReleases(schema, ...moved, ...declared("cards"));
+  async function labelAfter(rowOf: (card: Untyped) => object) {
+    const split = (card: Untyped, { tables }: Untyped) => void tables.tags.put(rowOf(card));
+    const rows = { cards: [{ id: 1, label: "gold" }, { id: 2 }] };
+    const machine: Untyped = await testService(() => second.service({ ...handlers, migrations: { split } }), {
+      version: 1,
+      rows,
+    });
+    return machine.tables.tags.get(1).label;
+  }
+  await expect(labelAfter(({ id }) => ({ key: id }))).rejects.toThrow("it gives no tags.label");
+  expect(await labelAfter(({ id, ...rest }) => ({ key: id, ...rest }))).toBe("gold");
+});
+
 test("a step confirms each row that loses a value, whatever else it writes", async () => {
   const upgrade = await upgrader("members");
   const copy = ({ id, name }: Untyped, { tables }: Untyped) => void tables.cards.put({ id, label: name });

@@ -69,6 +69,9 @@ test("a required field that is removed needs dropped, or a down", async () => {
   const dropped = await twoReleases(schema, ...removal, "commands:", "dropped: { User.views: 3 }\ncommands:");
   expect(await rolledBack(dropped.second, {})).toEqual({ ...ann, views: 3 });
   const migrated = await twoReleases(schema, ...removal, "commands:", "migrations: { views: users }\ncommands:");
+  await expect(rolledBack(migrated.second, { migrations: { views: { down() {} } } })).rejects.toThrow(
+    "release 1 needs views: return the row with the removed fields",
+  );
   const views = { down: (row: object) => ({ ...row, views: 4 }) };
   expect(await rolledBack(migrated.second, { migrations: { views } })).toEqual({ ...ann, views: 4 });
   expect(dropped.notes + migrated.notes).not.toContain("rolled back");

@@ -85,7 +85,8 @@ test("a row of a new table cannot bring more into an old table than fits", async
   const edits = [...ZIP, users, `${accounts}\nmigrations: { change: users, back: accounts }`];
   const home = { street: "a" };
   const change = {
-    up: ({ mail, home }: Untyped, { tables }: Untyped) => void tables.accounts.put({ name: mail, home }),
+    up: ({ mail, home }: Untyped, { tables }: Untyped) =>
+      void tables.accounts.put({ name: mail, home, phone: undefined }),
     down() {},
   };
   const move = ({ name, home }: Untyped, { tables }: Untyped) => void tables.users.put({ mail: name, home });

@@ -1,6 +1,7 @@
 import { stepFailureStart } from "../../protocol/shared/old-protocols/error-texts.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { withoutRemoved } from "../../wire/json/converted-values.ts";
+import { ConversionError } from "../conversions/conversion-error.ts";
 import { existsIn } from "../definition.ts";
 import { isSameValue } from "../messages/same-value.ts";
 import type { BuildContext } from "../service-code.ts";
@@ -39,6 +40,8 @@ export class StepRun {
   readonly #step: BuildStep;
   readonly #oldView: (row: Row) => Row;
   readonly #missingIn: (row: Row) => string | undefined;
+  /** For each table that the upgrade adds: finds the first field that a row does not give. */
+  readonly #missingInNew = new Map<StoredTable, (row: Row) => string | undefined>();
   /** The new fields that keep their fallbacks unless the step gives them. */
   readonly #unlisted: readonly string[];
   /** Why the step must say what becomes of each row. */
@@ -60,6 +63,11 @@ export class StepRun {
     this.#oldView = fields.viewIn(stage.from);
     this.#unlisted = isBound ? fields.unlisted(stage.from, stage.to, step.fills) : [];
     this.#missingIn = fields.missingOf(wanted);
+    for (const table of isUpgrade ? draft.database.stored : []) {
+      if (table.definition.since !== stage.to) continue;
+      const ofNew = new RowFields(definition, table.definition);
+      this.#missingInNew.set(table, ofNew.missingOf(ofNew.added(NO_VERSION, stage.to, step.fills)));
+    }
     if (wanted[0] !== undefined) this.#duty = `${wanted[0].name} would not be filled`;
     else if (isBound && removesData(definition, stage))
       this.#duty = "its release removes data that it may have to move";
@@ -101,7 +109,13 @@ export class StepRun {
   failure(text: RowText, thrown: unknown): Error {
     const cause = this.#draft.database.forgetClosed() ?? thrown;
     const start = stepFailureStart(this.#step.name, storedRowName(this.table, text));
-    return new Error(start + textOfThrown(cause) + lineOfFault(cause), { cause });
+    // A release cannot both migrate and convert a table, so a `down` gets this error only for a removed field.
+    const lacksField =
+      cause instanceof ConversionError && this.#stage.to < this.#stage.from && this.addedNames.length > 0;
+    const problem = lacksField
+      ? `release ${this.#stage.to} needs ${this.addedNames.join(" and ")}: return the row with the removed fields`
+      : textOfThrown(cause) + lineOfFault(cause);
+    return new Error(start + problem, { cause });
   }
 
   /** The row as the previous release has stored it. */
@@ -121,10 +135,13 @@ export class StepRun {
     const own = this.own as OwnRow;
     const missing = own.isGiven ? undefined : this.#missingIn(row);
     own.isGiven = true;
-    if (missing === undefined) return;
+    if (missing !== undefined) throw this.#notGiven(missing);
+  }
+
+  #notGiven(field: string): Error {
     const cure = this.#step.returnsRow ? ", or list the fields that it fills in fills" : "";
-    throw this.#draft.database.failCall(
-      new Error(`it gives no ${missing}: give each new field, even as undefined${cure}`),
+    return this.#draft.database.failCall(
+      new Error(`it gives no ${field}: give each new field, even as undefined${cure}`),
     );
   }
 
@@ -134,6 +151,8 @@ export class StepRun {
     const { handler, returnsRow, isImplicit } = this.#step;
     let isWritten = false;
     const guard = new StepGuard(table, own.key, own.text, (target, _key, _text, given) => {
+      const missing = this.#missingInNew.get(target)?.(given);
+      if (missing !== undefined) throw this.#notGiven(`${target.definition.name}.${missing}`);
       if (target !== table) return;
       this.checkGiven(given);
       isWritten = true;
@@ -203,4 +222,6 @@ export class StepRun {
   };
 }
 
+/** Each field is new when compared with this version. */
+const NO_VERSION = 0;
 const ONLY_ONE = "do only one of the two";
