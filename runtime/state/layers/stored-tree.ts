@@ -1,6 +1,6 @@
 import { type HeapTree, newHeapTree } from "../heap-tree.ts";
 import type { OrderedReader } from "../ordered-store.ts";
-import type { Key, Tree } from "../tree.ts";
+import { compareKeys, type Key, type Tree } from "../tree.ts";
 import { heapBytesOf, heapLayer, storedLayer } from "./layer.ts";
 import { LayeredTree } from "./layered-tree.ts";
 import { RangeCache } from "./range-cache.ts";
@@ -25,6 +25,8 @@ export class StoredTree extends LayeredTree {
   /** Two generations of the values that were read. The older one is dropped when the younger one is full. */
   #young = new Map<Key, string>();
   #old = new Map<Key, string>();
+  /** Set while a tree that began empty is filled. No key after `last` needs a read of the store. */
+  filling: { last: Key | undefined } | undefined;
 
   constructor(owner: TreeOwner, id: number) {
     super();
@@ -35,6 +37,7 @@ export class StoredTree extends LayeredTree {
   }
 
   override get(key: Key): string | undefined {
+    if (this.filling !== undefined && isAfter(key, this.filling.last)) return undefined;
     const cached = this.#young.get(key);
     if (cached !== undefined) return cached;
     const value = this.#old.get(key) ?? super.get(key);
@@ -45,6 +48,7 @@ export class StoredTree extends LayeredTree {
   }
 
   replace(key: Key, old: string | undefined, value: string | undefined): void {
+    if (this.filling !== undefined && isAfter(key, this.filling.last)) this.filling.last = key;
     const bytes = this.change(key, old, value);
     if (old !== undefined && this.#young.size + this.#old.size > 0) this.#updateCache(key, old, value);
     this.#owner.changed(bytes);
@@ -91,4 +95,8 @@ export class StoredTree extends LayeredTree {
       this.#owner.cached(value.length - old.length);
     }
   }
+}
+
+function isAfter(key: Key, other: Key | undefined): boolean {
+  return other === undefined || compareKeys(key, other) > 0;
 }
