@@ -139,7 +139,7 @@ describe("if the backup fails", () => {
 });
 
 describe("a start whose upgrade is refused", () => {
-  async function refusedStart(step: () => unknown) {
+  async function upgradingStart(step: () => unknown) {
     const project = await Project.released(
       "service: notes\ntables: { notes: { fields: { id: id } } }\ncommands: { Add: {} }\n",
     );
@@ -152,10 +152,30 @@ describe("a start whose upgrade is refused", () => {
     await client.$close();
     await server.stop();
     await project.edit("commands:", "migrations: { check: notes }\ncommands:").release();
-    const check = (note: unknown) => (step() === undefined ? undefined : note);
+    const check = (note: unknown) => (step() === null ? null : note);
     const stateMachine = (await project.build()).service({ commands, migrations: { check } });
-    return { refusal: await start(directory, { stateMachine }).then(String, String), startFormer };
+    return { started: start(directory, { stateMachine }), startFormer };
   }
+
+  async function refusedStart(step: () => unknown) {
+    const { started, startFormer } = await upgradingStart(step);
+    return { refusal: await started.then(String, String), startFormer };
+  }
+
+  test("is the only one that reports a failure", async () => {
+    const { server, reports } = await (await upgradingStart(() => {})).started;
+    await server.stop();
+    const types = reports.map(({ type }) => type);
+    expect(types).toContain("versionChanged");
+    expect(types).not.toContain("snapshotFailed");
+  });
+
+  test("names a step that remembers the rows of the trial, and would delete them all afterwards", async () => {
+    let callCount = 0;
+    const { refusal, startFormer } = await refusedStart(() => (++callCount > 1 ? null : undefined));
+    expect(refusal).toMatch(/a second run gives other rows: the row .* of notes would be lost.* not in variables/s);
+    expect(formatOf(await startFormer())).toBe(5);
+  });
 
   test("keeps format 5, so the former build starts again", async () => {
     const { refusal, startFormer } = await refusedStart(() => JSON.parse("{"));
@@ -165,7 +185,7 @@ describe("a start whose upgrade is refused", () => {
 
   test("only after the log has switched names the ways back", async () => {
     let callCount = 0;
-    const { refusal } = await refusedStart(() => ++callCount > 1 && JSON.parse("{"));
+    const { refusal } = await refusedStart(() => ++callCount > 2 && JSON.parse("{"));
     expect(refusal).toMatch(/SyntaxError.*The log has got format 6.*before-log-format-6/s);
   });
 });

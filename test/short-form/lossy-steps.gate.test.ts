@@ -142,9 +142,9 @@ test("a step cannot lose its own change", async () => {
   const reviving = (row: Untyped, { tables }: Untyped) => tables.members.delete(row.id) && row;
   await expect(upgrade(reviving)).rejects.toThrow("deletes its row, and then returns another");
 
-  // The stored row has `name: undefined`, which the step's object lacks.
+  // The second stored row has `name: undefined`, which the step's object lacks.
   const twice = ({ id, name }: Untyped, { tables }: Untyped) => {
-    const row = { id, first: name, places: [{ city: "Oslo" }] };
+    const row = { id, first: name, places: [{ city: "Oslo" }], ...(name && { name }) };
     tables.members.put(row);
     return row;
   };
@@ -254,4 +254,54 @@ test("a new table has no rows, so its migration may have no up", async () => {
   const make = (split: unknown) => () => second.service({ ...handlers, migrations: { split } });
   for (const split of [() => {}, { up() {}, down() {} }]) expect(make(split)).toThrow("has an up that would never run");
   expect(make({ down() {} })).not.toThrow();
+});
+
+test("a step cannot clear an optional field by leaving it out, at any depth", async () => {
+  const withZip = schema.replace("city: string", "city: string, zip: string?");
+  const { second } = await twoReleases(withZip, "name: string?", "name: string?, slug: string?", ...declared());
+  const upgrade = async (split: unknown, row: object) => {
+    const make = () => second.service({ ...handlers, migrations: { split } });
+    const machine: Untyped = await testService(make, { version: 1, rows: { members: [row] } });
+    return machine.tables.members.get(1);
+  };
+  const listed = ({ id, places }: Untyped) => ({ id, places, slug: "a" });
+  await expect(upgrade(listed, ann)).rejects.toThrow("it leaves out name, whose value would be lost");
+  const put = (row: Untyped, { tables }: Untyped) => void tables.members.put(listed(row));
+  await expect(upgrade(put, ann)).rejects.toThrow("it leaves out name");
+  expect(await upgrade(listed, { id: 1, places: [] })).toEqual({ id: 1, places: [], slug: "a" });
+  const cleared = (row: Untyped) => ({ ...listed(row), name: undefined });
+  expect(await upgrade(cleared, ann)).toEqual({ id: 1, places: ann.places, slug: "a" });
+
+  const nested = (row: Untyped) => ({ ...row, slug: "a", places: row.places.map(({ city }: Untyped) => ({ city })) });
+  const places = [{ city: "Oslo" }, { city: "Ulm", zip: "89073" }];
+  await expect(upgrade(nested, { id: 1, places })).rejects.toThrow("it leaves out zip");
+  expect(await upgrade(nested, ann)).toEqual({ ...ann, slug: "a" });
+});
+
+test("a conversion without down must give each field that it splits into", async () => {
+  const part = (name: string) => `${name}: { type: string?, from: name, via: split }`;
+  const { second } = await twoReleases(schema, "name: string?", `${part("first")}, ${part("last")}`);
+  const upgrade = async (up: unknown) => {
+    const make = () => second.service({ ...handlers, conversions: { split: { up, down: null } } });
+    const machine: Untyped = await testService(make, { version: 1, rows: { members: [ann] } });
+    return machine.tables.members.get(1);
+  };
+  await expect(upgrade((first: string) => ({ first }))).rejects.toThrow("conversions.split.up returns no last");
+  expect(await upgrade((first: string) => ({ first, last: undefined }))).toMatchObject({ first: "Ann" });
+});
+
+test("a release names the tables whose removed values no migration reads", async () => {
+  const shared = schema.replace("city: string", "city: string, zip: string?").replace("label: string?", "at: Place");
+  const { notes } = await twoReleases(shared, ", zip: string?", "", ...declared());
+  expect(notes).toContain("after the migration split has read those in members. NO migration runs for cards.");
+});
+
+test("a skipped release whose step makes a newer handler write says what to deploy first", async () => {
+  const { project } = await twoReleases(schema, ...declared());
+  await project.edit("  cards:", "  totals: { fields: { id: id } }\n  cards:").release();
+  const split = { up: (row: Untyped) => ({ ...row, name: "Bo" }), changed: { members: "run" } };
+  const changed = { members: (_: Untyped, { tables }: Untyped) => void tables.totals.put({ id: 1 }) };
+  const third = await project.build();
+  const make = () => third.service({ ...handlers, changed, migrations: { split } });
+  await expect(testService(make, { version: 1, rows: { members: [ann] } })).rejects.toThrow("deploy version 2 first");
 });

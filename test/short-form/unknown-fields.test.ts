@@ -3,6 +3,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { testService } from "hawser/testing";
 import { expect, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
+import { beginUpgrade } from "../support/older-versions.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 
 const schema = `service: lockers
@@ -79,6 +80,41 @@ test("a handler may spread the arguments of an old caller, which still have a dr
   const machine: Untyped = await testService(() => build.service(handlers) as Untyped, { codec });
   await (await machine.session()).submit({ type: "Announce", note: "fragile", coupon: "FREE" });
   expect(machine.tables.parcels.get(1)).toEqual({ id: 1, note: "fragile" });
+});
+
+test("once a removal is active, a write refuses the field, which old rows and callers no longer give", async () => {
+  const project = await Project.released(schema);
+  const { codec } = (await project.build()) as Untyped;
+  const dropped = "dropped: { ParcelsRow.note: null, Announce.coupon: null }\njobs:";
+  await project.edit("id: id, note: string?", "id: id", ", coupon: string?", "", "jobs:", dropped).release();
+  const build = await project.build();
+  const outcomes = new Set<string>();
+  const handlers = handlersWith(({ note, ...args }, { tables, jobs }) => {
+    const { parcels } = tables;
+    const writes = [
+      () => parcels.put({ ...parcels.get(1), ...args }),
+      () => parcels.patch(1, { place }),
+      () => parcels.put({ id: 2, note }),
+      () => parcels.put({ id: 3, coupon: "FREE" }),
+      () => jobs.add({ type: "Notify", note }),
+    ];
+    for (const write of writes) {
+      try {
+        write();
+      } catch (error) {
+        outcomes.add(String(error).replace(/^TypeError: | is not a field.*/g, ""));
+      }
+    }
+  });
+  const make = () => build.service(handlers, { upgrade: "manual" }) as Untyped;
+  const machine: Untyped = await testService(make, { codec, version: 1, rows: { parcels: [{ id: 1, note: "a" }] } });
+  const announce = async () => (await machine.session()).submit({ type: "Announce", note: "b", coupon: "FREE" });
+  await announce();
+  expect([[...outcomes], machine.tables.parcels.get(1).note]).toEqual([[], "a"]);
+
+  await beginUpgrade(machine, 2);
+  await announce();
+  expect([...outcomes]).toEqual(["RowOfParcels.row.note", "RowOfParcels.row.coupon", "Notify.note"]);
 });
 
 test("an entry of format 5 replays without the property, and a new command is refused as a bug", async () => {

@@ -221,10 +221,14 @@ export class Snapshots {
 
   *#takeRequested(): Procedure {
     const member = this.#member;
+    const savedIndex = this.#savedIndex;
     if (member.now < this.#requestDueAt) yield* until(() => member.isStopping, this.#requestDueAt);
     yield* until(() => member.phase !== "starting" && this.#isIdle() && !this.#awaitsVersion);
     this.#isRequested = false;
-    if (member.isStopping || member.replicated.appliedIndex === 0 || !this.#maySave) return;
+    const { appliedIndex } = member.replicated;
+    if (member.isStopping || appliedIndex === 0 || !this.#maySave) return;
+    // Another snapshot has come meanwhile, and an engine may refuse a second one of the same entry.
+    if (this.#savedIndex > savedIndex && this.#contains(appliedIndex)) return;
     this.#requestDueAt = member.now + SHORT_MS;
     yield* this.#take();
   }

@@ -279,12 +279,12 @@ export class VersionChanges {
       if (announces) yield* commits.commit(...BUILD_STARTS);
       // The ids and limits that handlers get must be those of this leader.
       else if (record !== undefined && migrator.runsCode(replicated.service.version, to)) yield* commits.commit();
-      built = yield* this.#build(change);
+      built = yield* this.#build(change, record === undefined);
       const { steps } = built.build;
       const outcome = { version: to, ...(steps.length > 0 && { steps }) };
       if (record === undefined) return { index: replicated.appliedIndex, ...outcome };
       if (needsKeeping) yield* keepStateBefore(this.#parts, change);
-      if (!built.build.isCurrent) built = yield* this.#build(change);
+      if (!built.build.isCurrent) built = yield* this.#build(change, false);
       const isBuilt = hasBuilds(replicated.service.format) && change.mode === undefined;
       if (!isBuilt) built.build.discard();
       return { index: yield* commits.commit(isBuilt ? { ...record, build: built.inputs } : record), ...outcome };
@@ -296,7 +296,7 @@ export class VersionChanges {
   }
 
   /** Returns a build that has passed its checks on the present state. */
-  *#build({ to, ...choices }: VersionChange): Procedure<Built> {
+  *#build({ to, ...choices }: VersionChange, isTrial: boolean): Procedure<Built> {
     const { member, time } = this.#parts;
     const { role, replicated, options } = member;
     const from = replicated.service.version;
@@ -304,6 +304,7 @@ export class VersionChanges {
       const inputs = { at: time.read(), index: replicated.appliedIndex + 1, seed: options.newSeed() };
       const build = replicated.builds.begin(to, inputs, {
         ...choices,
+        isTrial,
         kept: replicated.storedMessages(inputs.at),
         logFormat: replicated.service.format,
         tablesBytesMax: replicated.limits.own.tablesBytesMax,

@@ -66,17 +66,47 @@ export class RowFields {
   /** Returns a function that finds the first of these fields which a row does not give. */
   missingOf(wanted: readonly JsonField[]): (row: Row) => string | undefined {
     let missing: string | undefined;
-    const wantedIn = cached((fields) => fields.filter((field) => wanted.includes(field)).map(({ name }) => name));
-    const isFlat = wanted.every((field) => this.#topFields.includes(field)) && !this.#isRecursive;
-    const visit = this.#mapping(isFlat, (record, fields) => {
-      missing ??= wantedIn(fields).find((name) => !(name in record));
-      return isFlat ? record : { ...record };
+    const visit = this.#visiting(wanted, (record, { name }) => {
+      if (!(name in record)) missing ??= name;
     });
     return (row) => {
       missing = undefined;
       visit(row);
       return missing;
     };
+  }
+
+  /** Returns a function that finds an optional field of both versions which has a value in the old row, and which the new row leaves out. */
+  forgottenOf(from: number, to: number): (old: Row, row: Row) => string | undefined {
+    const kept = fieldsIn({ kind: "record", fields: this.#topFields }, this.#shapes).filter(
+      ({ isOptional, versions = {} }) => isOptional && existsIn(from, versions) && existsIn(to, versions),
+    );
+    const leftOut = new Set<JsonField>();
+    let forgotten: string | undefined;
+    const visitNew = this.#visiting(kept, (record, field) => {
+      if (!(field.name in record)) leftOut.add(field);
+    });
+    const visitOld = this.#visiting(kept, (record, field) => {
+      if (leftOut.has(field) && record[field.name] !== undefined) forgotten ??= field.name;
+    });
+    return (old, row) => {
+      forgotten = undefined;
+      visitNew(row);
+      if (leftOut.size === 0) return undefined;
+      visitOld(old);
+      leftOut.clear();
+      return forgotten;
+    };
+  }
+
+  /** Returns a function that calls `visit` for each of these fields in each record of a row. */
+  #visiting(wanted: readonly JsonField[], visit: (record: Row, field: JsonField) => void): (row: Row) => void {
+    const wantedIn = cached((fields) => fields.filter((field) => wanted.includes(field)));
+    const isFlat = wanted.every((field) => this.#topFields.includes(field)) && !this.#isRecursive;
+    return this.#mapping(isFlat, (record, fields) => {
+      for (const field of wantedIn(fields)) visit(record, field);
+      return isFlat ? record : { ...record };
+    });
   }
 
   /** Whether a row can contain another record of its own type. */
@@ -98,9 +128,9 @@ export class RowFields {
   }
 }
 
-function cached(namesOf: (fields: readonly JsonField[]) => readonly string[]): typeof namesOf {
-  const known = new Map<readonly JsonField[], readonly string[]>();
-  return (fields) => known.getOrInsertComputed(fields, namesOf);
+function cached<Value>(compute: (fields: readonly JsonField[]) => Value): typeof compute {
+  const known = new Map<readonly JsonField[], Value>();
+  return (fields) => known.getOrInsertComputed(fields, compute);
 }
 
 const NO_FIELDS: readonly JsonField[] = [];

@@ -14,7 +14,7 @@ import { checkQueuedJobs, storedMessageProblems } from "../upgrades/stored-messa
 import { unreleasedRemovals } from "../upgrades/unreleased-removals.ts";
 import { CarriedRows } from "./carried-rows.ts";
 import { converts } from "./plan.ts";
-import { lossesOf } from "./round-trip.ts";
+import { lossesOf, repeatProblems } from "./second-build.ts";
 import { BuildSpace } from "./space.ts";
 import { TableBuild } from "./table-build.ts";
 import type { Work } from "./work.ts";
@@ -81,8 +81,9 @@ export class ServiceBuild implements StateBuild {
     const { from, to, trialContext } = this.#input;
     const { draft } = tables;
     const triesUpgrade = to < from && !checks.acceptsLoss;
+    const repeats = to > from && checks.isTrial;
     const space = new BuildSpace(present, checks);
-    const lack = space.problemOf(tables.rebuilt, triesUpgrade ? 2 : 1);
+    const lack = space.problemOf(tables.rebuilt, triesUpgrade || repeats ? 2 : 1);
     if (lack !== undefined) return [lack];
     space.watch(draft);
     const findings = new Findings();
@@ -95,8 +96,9 @@ export class ServiceBuild implements StateBuild {
       ...(yield* this.#rowProblems(tables, checks)),
       ...(yield* this.#messageProblems(tables, checks)),
     ];
-    if (triesUpgrade)
-      problems.push(...(yield* lossesOf({ code, present, draft, from, to }, trialContext(), space.watch)));
+    const first = { code, present, draft, from, to };
+    if (triesUpgrade) problems.push(...(yield* lossesOf(first, trialContext(), space.watch)));
+    if (repeats && problems.length === 0) problems.push(...(yield* repeatProblems(first, trialContext(), space.watch)));
     if (problems.length === 0) yield* tables.complete();
     return problems;
   }

@@ -40,6 +40,7 @@ export class StepRun {
   readonly #step: BuildStep;
   readonly #oldView: (row: Row) => Row;
   readonly #missingIn: (row: Row) => string | undefined;
+  readonly #forgottenIn: ((old: Row, row: Row) => string | undefined) | undefined;
   /** For each table that the upgrade adds: finds the first field that a row does not give. */
   readonly #missingInNew = new Map<StoredTable, (row: Row) => string | undefined>();
   /** The new fields that keep their fallbacks unless the step gives them. */
@@ -63,6 +64,7 @@ export class StepRun {
     this.#oldView = fields.viewIn(stage.from);
     this.#unlisted = isBound ? fields.unlisted(stage.from, stage.to, step.fills) : [];
     this.#missingIn = fields.missingOf(wanted);
+    this.#forgottenIn = isBound ? fields.forgottenOf(stage.from, stage.to) : undefined;
     for (const table of isUpgrade ? draft.database.stored : []) {
       if (table.definition.since !== stage.to) continue;
       const ofNew = new RowFields(definition, table.definition);
@@ -87,13 +89,14 @@ export class StepRun {
     const text = rebuilds ? walked : table.rows.get(key);
     if (text === undefined) return;
     const { changeCount } = database;
+    let isDeleted = false;
     try {
       const stored = table.decodeStored(text);
       if (rebuilds) this.#draft.uncount(table, text, rowIn(stored.message));
       this.own = { key, text, stored, isInTable: !rebuilds, isGiven: false };
       // The handler `changed` must get the old row as `before`.
       if (table.isFollowed) this.placeOldRow();
-      this.#run(this.own, context);
+      isDeleted = this.#run(this.own, context) === null;
       this.#calls.followChanges(context, this.#demandChoice);
       database.rethrowClosed();
     } catch (thrown) {
@@ -103,7 +106,7 @@ export class StepRun {
       database.guard = undefined;
     }
     counts.rowsRead += 1;
-    if (database.changeCount > changeCount) counts.rowsChanged += 1;
+    if (database.changeCount > changeCount || isDeleted) counts.rowsChanged += 1;
   }
 
   failure(text: RowText, thrown: unknown): Error {
@@ -130,12 +133,17 @@ export class StepRun {
     own.isInTable = true;
   }
 
-  /** Fails the build unless the first write of the step's own row has each new field. */
+  /** Fails the build unless the first write of the step's own row has each new field, and each that has had a value. */
   checkGiven(row: Row): void {
     const own = this.own as OwnRow;
-    const missing = own.isGiven ? undefined : this.#missingIn(row);
+    if (own.isGiven) return;
     own.isGiven = true;
+    const missing = this.#missingIn(row);
     if (missing !== undefined) throw this.#notGiven(missing);
+    const forgotten = this.#forgottenIn?.(rowIn(own.stored.message), row);
+    if (forgotten === undefined) return;
+    const problem = `it leaves out ${forgotten}, whose value would be lost: spread the old row, or give that field as undefined`;
+    throw this.#draft.database.failCall(new Error(problem));
   }
 
   #notGiven(field: string): Error {
@@ -145,7 +153,8 @@ export class StepRun {
     );
   }
 
-  #run(own: OwnRow, context: BuildContext): void {
+  /** Returns the step's result. */
+  #run(own: OwnRow, context: BuildContext): unknown {
     const { table } = this;
     const { database } = this.#draft;
     const { handler, returnsRow, isImplicit } = this.#step;
@@ -178,6 +187,7 @@ export class StepRun {
         throw new Error(`it ${action} its row, and then returns another: ${ONLY_ONE}`);
     } else if (!isSettled && (isKept || !guard.hasPut)) this.#keep(own, argument, isKept);
     database.guard = undefined;
+    return result;
   }
 
   /** The step has said nothing of its own row. */

@@ -1,6 +1,7 @@
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import { WireError } from "../../wire/wire-error.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
 import { existsIn } from "../definition.ts";
 import type { BuildContext, Context, ServiceCode } from "../service-code.ts";
@@ -148,10 +149,18 @@ export class TableBuild {
         yield* this.#inBatches(run.rows(), context, tables, ([key, text], own) => run.call(key, text, own));
       } catch (error) {
         // A call that was interrupted has not named its row.
-        throw run.own === undefined ? error : run.failure(run.own.text, error);
+        throw this.#explained(stage, run.own === undefined ? error : run.failure(run.own.text, error));
       }
       this.#inProgress = undefined;
     }
+  }
+
+  /** The step of a skipped version runs with the newest handlers `changed` and types, but writes rows of its own version. */
+  #explained({ active }: Stage, error: unknown): unknown {
+    if (active >= this.#to || !(error instanceof Error)) return error;
+    const { cause } = error;
+    if (!(cause instanceof WireError) || cause.code !== "ERR_WIRE_NOT_IN_VERSION") return error;
+    return new Error(`${error.message}: deploy version ${active} first`, { cause });
   }
 
   /** Each context has a stream of random values, which its id chooses. */

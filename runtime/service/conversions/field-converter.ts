@@ -33,15 +33,17 @@ export class FieldConverter {
     this.#remaining = [...from.filter((field) => !replaced.includes(field)), ...to];
   }
 
-  up(given: Fields, copy: Fields): void {
+  /** Returns what the author's function has returned. */
+  up(given: Fields, copy: Fields): unknown {
     const { from, to, via, since } = this.#site;
-    this.#apply("up", from, given, to, copy);
+    const output = this.#apply("up", from, given, to, copy);
     for (const field of this.#removed) copy[field] = undefined;
     for (const field of this.#required) {
       if (given[field] === undefined || given[field] === copy[field] || this.#agree([field], since, given, copy))
         continue;
       throw new Obstacle(`conversions.${via}.up changes a value of ${field}, which needs a new name for that`);
     }
+    return output;
   }
 
   down(given: Fields, copy: Fields): void {
@@ -71,12 +73,21 @@ export class FieldConverter {
   /** Like `up`, but also throws if `down` is wrong, or at a loss that the author has not allowed. */
   upExactly(given: Fields, copy: Fields): void {
     const { via } = this.#site;
-    this.up(given, copy);
+    const output = this.up(given, copy);
     if (this.#removed.length === 0) return;
+    if (!this.#functions.has(via, "down")) this.#checkAllGiven(output);
     const loss = this.#functions.has(via, "down") ? this.#lossInRoundTrip(given, copy) : this.#totalLoss(given, copy);
     if (loss === undefined || this.#functions.rounds(via)) return;
     const cause = `${loss}; write rounds: true beside its up to allow that`;
     throw new Obstacle(`conversions.${via} rounds it`, { cause });
+  }
+
+  /** Without `down`, nothing else shows that `up` has forgotten an optional field. */
+  #checkAllGiven(output: unknown): void {
+    const { to, keys } = this.#site;
+    if (to.length === 1) return;
+    const missing = to.map((field) => keys[field] as string).find((key) => !(key in (output as Fields)));
+    if (missing !== undefined) throw this.#wrongResult("up", `no ${missing}: give each field, even as undefined`);
   }
 
   /** The compiler accepts a function without `return` if its result is optional. */
@@ -107,7 +118,7 @@ export class FieldConverter {
   }
 
   /** One field is passed as its value, and several as an object. */
-  #apply(way: Way, inputs: readonly string[], given: Fields, outputs: readonly string[], copy: Fields): void {
+  #apply(way: Way, inputs: readonly string[], given: Fields, outputs: readonly string[], copy: Fields): unknown {
     const { via, keys, skipsAbsent } = this.#site;
     const argumentOf = (field: string) => this.#values.argument(field, given[field], way === "up");
     const make = () =>
@@ -128,6 +139,7 @@ export class FieldConverter {
     for (const field of outputs) unknown ??= this.#values.unknownIn(field, copy[field], way === "down");
     if (unknown !== undefined) throw this.#wrongResult(way, `the unknown field ${unknown}`);
     if (way === "up") for (const field of outputs) copy[field] = this.#values.upResult(field, copy[field]);
+    return output;
   }
 
   #wrongResult(way: Way, what: string): Obstacle {

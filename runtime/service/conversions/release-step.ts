@@ -1,7 +1,9 @@
 /** Builds the function that takes one kind of message across one release, in one direction. */
+
 import type { JsonRecordShape, JsonShape } from "../../wire/json/shapes.ts";
 import { isRecord } from "../../wire/values.ts";
 import type { Message, ServiceFamily } from "../definition.ts";
+import { areRemovalsInForce } from "../messages/removed-fields.ts";
 import type { FormerDraft } from "../old-formats/former-draft.ts";
 import { FieldConverter, type Fields } from "./field-converter.ts";
 import type { ConversionFunctions } from "./functions.ts";
@@ -145,11 +147,15 @@ class StepBuilder {
         copy[field] = (standIn ?? refuse()).value;
       };
     }
-    // A row keeps the value until it is rewritten, because a migration may read it. A stored answer stays as its caller got it.
-    if (family === "row" || family === "result") return undefined;
-    // Before the upgrade a handler that stores its arguments must store the same bytes as the previous release's code.
-    // A job drops the value, because the leader gives it to a newer worker only if that changes nothing.
-    if (family !== "work" && isKnown && dropped !== undefined) return undefined;
+    // A stored answer stays as its caller got it.
+    if (family === "result") return undefined;
+    // Before the upgrade a handler must store the same bytes as the previous release's code, and a migration may read the value.
+    // A job drops it at once, because the leader gives it to a newer worker only if that changes nothing.
+    if (family === "row" || (family !== "work" && isKnown && dropped !== undefined)) {
+      return (_, copy) => {
+        if (areRemovalsInForce(since)) copy[field] = undefined;
+      };
+    }
     return (given, copy) => {
       if (formerDraft.usesPlaceholder(site)) return;
       const isLost = isKnown && dropped === undefined && given[field] !== undefined;

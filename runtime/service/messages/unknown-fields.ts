@@ -2,13 +2,13 @@
 import { ownError } from "../../protocol/shared/own-errors.ts";
 import { hasFormerRules } from "../../wire/stored-rules.ts";
 
-/** For generated code. Returns the path of a value's first unknown property. */
-export type UnknownFieldSearch = (value: unknown) => string | undefined;
+/** For generated code. Returns the path of a value's first property that this version of the schema lacks. */
+export type UnknownFieldSearch = (value: unknown, version: number) => string | undefined;
 
 /** For generated code. The path has no keys of a map, because it is logged, and they may be a caller's data. */
-export function unknownInItems(items: unknown, search: UnknownFieldSearch): string | undefined {
+export function unknownInItems(items: unknown, version: number, search: UnknownFieldSearch): string | undefined {
   for (const item of Array.isArray(items) ? items : Object.values(items ?? [])) {
-    const path = search(item);
+    const path = search(item, version);
     if (path !== undefined) return `[]${path}`;
   }
   return undefined;

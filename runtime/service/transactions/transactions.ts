@@ -6,6 +6,7 @@ import { ownError } from "../../protocol/shared/own-errors.ts";
 import { HandlerRunner } from "../calls/handler-runner.ts";
 import type { Handler } from "../calls/handler-table.ts";
 import type { RowChange } from "../handlers.ts";
+import { setRemovalScope } from "../messages/removed-fields.ts";
 import type { Context, ServiceCode } from "../service-code.ts";
 import { SystemRules } from "../system/system-rules.ts";
 import type { Database } from "../tables/database.ts";
@@ -45,6 +46,11 @@ export class Transactions implements Transactor {
     );
   }
 
+  /** A migration step reads the removed fields, and may spread them. */
+  get removedUpTo(): number {
+    return this.database.isDraft || this.database.opensAll ? 0 : this.schemaVersion;
+  }
+
   call(handler: Handler | undefined, ...args: readonly unknown[]): unknown {
     return this.runner.call(handler, this.context, args);
   }
@@ -77,6 +83,7 @@ export class Transactions implements Transactor {
     this.runner.causing = undefined;
     this.runner.applying = context;
     this.database.begin(context, schemaVersion);
+    setRemovalScope(this);
   }
 
   /** `check` gets the table of each row that the transaction itself has changed, before its handler is called. */
@@ -118,6 +125,7 @@ export class Transactions implements Transactor {
    * before this transaction began.
    */
   end(isKept: boolean): void {
+    setRemovalScope(undefined);
     this.runner.applying = undefined;
     const { context } = this;
     this.#context = undefined;

@@ -1,4 +1,4 @@
-import type { Family, Model } from "../../../model/model.ts";
+import type { Family, Model, Part } from "../../../model/model.ts";
 import { type RecordDeclaration, type Shape, shapesOf } from "../../../plan/shapes.ts";
 
 /** Where a value has fields. A text is the name of a type, and null stands for a field that has none. */
@@ -9,11 +9,15 @@ export type KnownContent =
   | { readonly items: KnownContent };
 
 /** The argument of `withKnownFields` in runtime/wire/known-fields.ts, for the messages of a family. */
-export function knownFields({ all }: Model, family: Family): Readonly<Record<string, KnownContent>> {
+export function knownFields(
+  { all }: Model,
+  family: Family,
+  isKnown: (part: Part) => boolean = () => true,
+): Readonly<Record<string, KnownContent>> {
   const shapes = shapesOf(all);
   const types = new Map<string, KnownContent | null>();
   const fieldsOf = ({ fields }: RecordDeclaration) =>
-    Object.fromEntries(fields.map(({ name, shape }) => [name, contentOf(shape)]));
+    Object.fromEntries(fields.filter(({ part }) => isKnown(part)).map(({ name, shape }) => [name, contentOf(shape)]));
   const declared = (name: string): KnownContent | null => {
     const type = shapes.named(name);
     if (type.kind === "record") return { fields: fieldsOf(type) };

@@ -3,7 +3,7 @@
  * type gets its own. A client interprets the same data instead, because that makes a smaller bundle.
  */
 import { recordsOf } from "../../../json/records.ts";
-import type { Model } from "../../../model/model.ts";
+import type { Model, Part } from "../../../model/model.ts";
 import { callsOf, familyNamed } from "../../../model/service-model.ts";
 import { propertiesOf } from "../../../plan/fields.ts";
 import type { SchemaDocument } from "../../../schema/document.ts";
@@ -15,7 +15,8 @@ export const WRITTEN_FAMILIES: readonly string[] = ["row", "work"];
 /** Declares `unknownIn…` for each of those families, and for each type in them. */
 export function writeChecks(model: Model, document: SchemaDocument): readonly string[] {
   const families = WRITTEN_FAMILIES.flatMap((name) => familyNamed(model, name) ?? []);
-  const types = new Map(families.flatMap((family) => Object.entries(knownFields(model, family))));
+  const isKnown = (part: Part) => !isRemoved(part, document);
+  const types = new Map(families.flatMap((family) => Object.entries(knownFields(model, family, isKnown))));
   if (types.size === 0) return [];
   return [
     ...lossTest(model, document),
@@ -23,24 +24,33 @@ export function writeChecks(model: Model, document: SchemaDocument): readonly st
   ];
 }
 
+/** The encoder refuses the sources of a conversion itself. */
+function isRemoved({ removed, isAbsentElsewhere, isIgnorable }: Part, { shortForm }: SchemaDocument): boolean {
+  return shortForm !== undefined && removed !== undefined && (!isAbsentElsewhere || isIgnorable === true);
+}
+
 /**
  * Handlers spread calls and rows, which have properties that the author cannot or need not take out: the `type` of a message, and
- * in the short form the removed fields, which old callers and old rows still have. The sources of a conversion never get that far.
+ * the fields of a release's old rows and callers until that release is active. Those that 0.3.0 has removed never go.
  */
-function lossTest(model: Model, { shortForm }: SchemaDocument): readonly string[] {
+function lossTest(model: Model, document: SchemaDocument): readonly string[] {
   const messages = callsOf(model).flatMap(({ ask, answers, refusals }) => [ask, ...answers, ...refusals]);
-  const removed = (shortForm ? recordsOf(model.all) : [])
+  const removed = recordsOf(model.all)
     .flatMap(({ step }) => propertiesOf(step))
-    .filter((part) => part.removed !== undefined && (!part.isAbsentElsewhere || part.isIgnorable));
-  const setOf = (all: readonly { readonly name?: string | undefined }[]) =>
-    `new Set<unknown>(${JSON.stringify([...new Set(all.map(({ name }) => name))])})`;
+    .filter((part) => isRemoved(part, document));
+  const releaseOf = (part: Part) => (part.isAbsentElsewhere ? (part.removed as number) : Number.POSITIVE_INFINITY);
+  const releases = [...Map.groupBy(removed, ({ name }) => name)].map(
+    ([name, parts]) => `["${name}", ${Math.max(...parts.map(releaseOf))}]`,
+  );
   return [
-    `const messageNames = ${setOf(messages)};`,
-    `const removedFields = ${setOf(removed)};`,
+    `const messageNames = new Set<unknown>(${JSON.stringify([...new Set(messages.map(({ name }) => name))])});`,
+    `const removedIn = new Map<string, number>([${releases.join(", ")}]);`,
     "",
-    "function isLost(record: unknown, key: string): boolean {",
+    "function isLost(record: unknown, key: string, version: number): boolean {",
     "  const value: unknown = Object.hasOwn(record as object, key) ? (record as Fields)[key] : undefined;",
-    '  return value !== undefined && !removedFields.has(key) && !(key === "type" && messageNames.has(value));',
+    '  if (value === undefined || (key === "type" && messageNames.has(value))) return false;',
+    "  const release = removedIn.get(key);",
+    "  return release === undefined || (release <= version && hawser.areRemovalsInForce(release));",
     "}",
     "",
     "type Fields = { readonly [key: string]: unknown };",
@@ -50,7 +60,7 @@ function lossTest(model: Model, { shortForm }: SchemaDocument): readonly string[
 
 function searchFunction(name: string, content: KnownContent): readonly string[] {
   const declared = (body: readonly string[]) => [
-    `function ${name}(value: unknown): string | undefined {`,
+    `function ${name}(value: unknown, version: number): string | undefined {`,
     ...body.map((line) => `  ${line}`),
     "}",
     "",
@@ -61,7 +71,7 @@ function searchFunction(name: string, content: KnownContent): readonly string[] 
   return [
     ...declared([
       'switch ((value as Fields | undefined)?.["type"]) {',
-      ...cases.map(([type]) => `  case "${type}": return ${name}_${type}(value);`),
+      ...cases.map(([type]) => `  case "${type}": return ${name}_${type}(value, version);`),
       "  default: return undefined;",
       "}",
     ]),
@@ -80,7 +90,7 @@ function fieldLoop(fields: Readonly<Record<string, KnownContent | null>>): reado
     "  let path: string | undefined;",
     "  switch (key) {",
     ...cases,
-    '    default: if (isLost(value, key)) path = "";',
+    '    default: if (isLost(value, key, version)) path = "";',
     "  }",
     '  if (path !== undefined) return "." + key + path;',
     "}",
@@ -89,9 +99,9 @@ function fieldLoop(fields: Readonly<Record<string, KnownContent | null>>): reado
 }
 
 function search(content: KnownContent, value: string): string {
-  if (typeof content === "string") return `unknownIn${content}(${value})`;
+  if (typeof content === "string") return `unknownIn${content}(${value}, version)`;
   // A record or a union always has a name, so this is a list or a map.
   const { items } = content as { readonly items: KnownContent };
   const inner = typeof items === "string" ? `unknownIn${items}` : `(item) => ${search(items, "item")}`;
-  return `hawser.unknownInItems(${value}, ${inner})`;
+  return `hawser.unknownInItems(${value}, version, ${inner})`;
 }
