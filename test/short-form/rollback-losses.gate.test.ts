@@ -188,3 +188,26 @@ test("a rollback does not call a handler in changed that the migration skips", a
   const users = [{ id: 1, name: "Ann" }];
   expect(await rollBack({ users }, migrations, { versionChanged, changed: { people } })).toEqual(users);
 });
+
+test("a rollback says that upgrading again would repeat a step's jobs, unless they have keys", async () => {
+  const schema = "tables:\n  users: { fields: { id: id } }\njobs: { Greet: { args: { id: id } } }";
+  const rollBack = await releasesOf(schema, MIGRATED);
+  const greet = (keyOf: (id: number) => string | undefined, options = {}) => {
+    const up = ({ id }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Greet", id }, { key: keyOf(id) });
+    return rollBack({ users: [{ id: 1 }, { id: 2 }] }, changing(up), { jobs: { Greet: {} } }, options);
+  };
+  await expect(greet(() => undefined)).rejects.toThrow("would add its jobs a second time, 2 in all");
+  expect(await greet(() => undefined, { acceptLoss: true })).toHaveLength(2);
+  expect(await greet((id) => `greet-${id}`)).toHaveLength(2);
+});
+
+test("a refusal counts the rows that would get other keys on both sides, and first advises a down", async () => {
+  const tables = "tables:\n  users: { fields: { id: id } }\n  cards: { fields: { id: id } }";
+  const rollBack = await releasesOf(tables, MIGRATED);
+  const up = (_: Untyped, { id, tables }: Untyped) => void tables.cards.put({ id });
+  const down = ({ id }: Untyped, { tables }: Untyped) => void tables.cards.delete(id);
+  const rows = [1, 2, 3, 4, 5].map((id) => ({ id }));
+  await expect(rollBack({ users: rows, cards: rows }, changing(up, down))).rejects.toThrow(
+    /would be lost; .* would be added \(in all, 5 lost and 5 added\); let a down move/,
+  );
+});

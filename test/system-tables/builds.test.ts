@@ -4,7 +4,8 @@ import { cpSync } from "node:fs";
 import { connect } from "hawser/client";
 import { createServer, type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { VersionBuild } from "../../runtime/protocol/replicated/version-builds.ts";
 import { servingOlder } from "../../verify/shared/batched-migrations.ts";
 import { altered } from "../support/altered-engine.ts";
 import { build, type Context, clubOf, count, mail, type Own, runner, schemaOf } from "../support/club.ts";
@@ -124,6 +125,17 @@ describe.each(["memory", "disk"] as const)("with the state in %s", (stateStorage
     await using server = createServer({ ...place, stateMachine: clubOf(second, migration()), onReport });
     await server.start();
     expect([...steps]).toEqual(["upgrading"]);
+  });
+
+  test("a process whose build is interrupted does not call the steps again", async () => {
+    const directory = await oldStore();
+    useLimits({ buildSliceMs: 0 });
+    const isCurrent = vi.spyOn(VersionBuild.prototype, "isCurrent", "get").mockReturnValueOnce(false);
+    onTestFinished(() => isCurrent.mockRestore());
+    const seen: number[] = [];
+    await expect(start(migration(seen.push.bind(seen)), directory)).rejects.toThrow("only once: start it again");
+    expect(seen).toEqual(IDS);
+    expect(stateOf((await start(migration(), directory)).server).people).toHaveLength(SIZE);
   });
 
   test("a log that is held in format 5 refuses the build, and names the cure", async () => {

@@ -5,7 +5,7 @@ const HEAP_MIB = 96;
 const ROWS = 100_000;
 const REFUSED = /version 1 stays active.*--max-old-space-size.*STATE_STORAGE=disk/;
 
-const neededMiB = (outcome = "") => Number(/need a heap of at least (\d+) MiB/.exec(outcome)?.[1]);
+const neededMiB = (outcome = "") => Number(/need a heap of about (\d+) MiB/.exec(outcome)?.[1]);
 
 test.each(["addCurrency", "readsRows"] as const)(
   "the migration %s is refused before its first row, and passes with a tenth more than the heap that the refusal names",
@@ -35,4 +35,7 @@ test("a migration whose jobs fill the heap is refused on the way, and the server
     { outcome: "passed", currency: "EUR" },
   ]);
   expect(results[0]?.calls).toBeGreaterThan(0);
+  const heapMiB = Math.ceil(1.1 * neededMiB(results[0]?.outcome));
+  const again = await migrateLedger(heapMiB, { rowCount: 45_000, changes: [changes[0]] });
+  expect(again).toMatchObject([{ outcome: "passed" }]);
 }, 180_000);

@@ -48,6 +48,8 @@ export class VersionChanges {
   readonly #member: MemberContext;
   readonly #migrator: Migrator | undefined;
   #isChecked = false;
+  /** Whether this process has called the author's functions for the upgrade at its start, other than in a trial. */
+  #hasBuiltAtStart = false;
   /** Whether the engine has been told to expect a pause of the leader. */
   #isPaused = false;
   /** The last error of the state machine's `versionChanged`. */
@@ -301,6 +303,7 @@ export class VersionChanges {
     const { role, replicated, options } = member;
     const from = replicated.service.version;
     for (;;) {
+      if (!isTrial && this.lacksVersion && this.#migrator?.runsCode(from, to)) this.#buildOnlyOnce(to);
       const inputs = { at: time.read(), index: replicated.appliedIndex + 1, seed: options.newSeed() };
       const build = replicated.builds.begin(to, inputs, {
         ...choices,
@@ -323,6 +326,13 @@ export class VersionChanges {
       if (isCurrent && problem !== undefined) throw errorOf({ ...problem, text: `${start}: ${problem.text}` });
       // An entry with new limits has come meanwhile, which other members would build with.
     }
+  }
+
+  /** A step may remember rows in a variable. In a second build it would take them all for duplicates, and nothing would show it. */
+  #buildOnlyOnce(to: number): void {
+    const text = `the build of version ${to} was interrupted, and a process runs the migrations only once: start it again`;
+    if (this.#hasBuiltAtStart) throw errorOf({ text });
+    this.#hasBuiltAtStart = true;
   }
 
   /** Waits until the running version change ends, unless it has stalled and the change to `to` cancels it. */

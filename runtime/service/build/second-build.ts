@@ -37,7 +37,9 @@ export function* lossesOf(rollback: FirstBuild, context: ApplyContext, watch: Wa
       return [`upgrading again would fail, so values may be lost: ${(error as Error).message}; ${ACCEPT_LOSS}`];
     }
     const losses = yield* differencesOf(present, database, [draft, again.draft], newer);
-    return losses === undefined ? [] : [`upgrading again would not give the present rows: ${losses}; ${ACCEPT_LOSS}`];
+    const ofRows = `upgrading again would not give the present rows: ${losses}; ${KEEP_IN_DOWN}, or, ${ACCEPT_LOSS}`;
+    const ofJobs = `upgrading again would add its jobs a second time, ${again.keylessJobCount} in all; if they may run twice, add --accept-loss`;
+    return [...(losses === undefined ? [] : [ofRows]), ...(again.keylessJobCount === 0 ? [] : [ofJobs])];
   } finally {
     again.draft.release();
   }
@@ -60,4 +62,5 @@ export function* repeatProblems(trial: FirstBuild, context: ApplyContext, watch:
   }
 }
 
+const KEEP_IN_DOWN = "let a down move such values into the fields of the previous release";
 const USE_TABLES = "a migration must keep what it remembers in tables, not in variables";

@@ -1,6 +1,6 @@
 /** Stops the leader's build before it exhausts the heap or the disk. No outcome in the log depends on this. */
 import { RAISE_DISK, RAISE_HEAP } from "../../protocol/replicated/limits.ts";
-import type { BuildChecks } from "../../protocol/replicated/migrator.ts";
+import type { BuildChecks, BuildProgress } from "../../protocol/replicated/migrator.ts";
 import type { Database } from "../tables/database.ts";
 import type { StoredTable } from "../tables/stored-table.ts";
 import type { Draft } from "./draft.ts";
@@ -8,9 +8,11 @@ import type { Draft } from "./draft.ts";
 export class BuildSpace {
   readonly #present: Database;
   readonly #checks: BuildChecks;
+  readonly #progress: () => BuildProgress;
   readonly #drafts: Draft[] = [];
 
-  constructor(present: Database, checks: BuildChecks) {
+  constructor(present: Database, checks: BuildChecks, progress: () => BuildProgress) {
+    this.#progress = progress;
     this.#present = present;
     this.#checks = checks;
   }
@@ -45,7 +47,10 @@ export class BuildSpace {
   #heapProblem(bytes: number): string | undefined {
     const { heap } = this.#checks;
     if (heap === undefined || bytes <= Math.max(NEGLIGIBLE_BYTES, heap.freeBytes)) return undefined;
-    const need = `the new rows need a heap of at least ${mebibytes(heap.heapFor(bytes))} MiB beside the present ones`;
+    // Otherwise each attempt would ask for only a little more than the last.
+    const { doneRows, totalRows } = this.#progress();
+    const allBytes = doneRows === 0 ? bytes : (bytes * totalRows) / doneRows;
+    const need = `the new rows need a heap of about ${mebibytes(heap.heapFor(allBytes))} MiB beside the present ones`;
     return `${need}: ${RAISE_HEAP}, or keep the rows on disk with STATE_STORAGE=disk`;
   }
 }

@@ -82,7 +82,7 @@ export class ServiceBuild implements StateBuild {
     const { draft } = tables;
     const triesUpgrade = to < from && !checks.acceptsLoss;
     const repeats = to > from && checks.isTrial;
-    const space = new BuildSpace(present, checks);
+    const space = new BuildSpace(present, checks, () => this.progress);
     const lack = space.problemOf(tables.rebuilt, triesUpgrade || repeats ? 2 : 1);
     if (lack !== undefined) return [lack];
     space.watch(draft);

@@ -57,6 +57,10 @@ export class TableBuild {
     return this.draft.database.stored.filter((table) => hasStep(table) || this.#mustRewrite(table));
   }
 
+  get keylessJobCount(): number {
+    return this.#calls.actions.keylessJobCount;
+  }
+
   /** About how many rows the build will visit. */
   get totalRows(): number {
     const { database } = this.draft;

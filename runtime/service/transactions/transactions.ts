@@ -83,7 +83,7 @@ export class Transactions implements Transactor {
     this.runner.causing = undefined;
     this.runner.applying = context;
     this.database.begin(context, schemaVersion);
-    setRemovalScope(this);
+    if (this.code.definition.conversions !== undefined) setRemovalScope(this);
   }
 
   /** `check` gets the table of each row that the transaction itself has changed, before its handler is called. */
@@ -125,7 +125,7 @@ export class Transactions implements Transactor {
    * before this transaction began.
    */
   end(isKept: boolean): void {
-    setRemovalScope(undefined);
+    if (this.code.definition.conversions !== undefined) setRemovalScope(undefined);
     this.runner.applying = undefined;
     const { context } = this;
     this.#context = undefined;
