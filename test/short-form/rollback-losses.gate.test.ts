@@ -211,3 +211,9 @@ test("a refusal counts the rows that would get other keys on both sides, and fir
     /would be lost; .* would be added \(in all, 5 lost and 5 added\); let a down move/,
   );
 });
+
+test("a row with a new enum value prevents a rollback, which says how to go on", async () => {
+  const schema = "types: { Plan: { enum: [Free] } }\ntables:\n  users: { fields: { id: id, plan: Plan } }";
+  const rollBack = await releasesOf(schema, ["[Free]", "[Free, Paid: { fallback: Free }]"]);
+  await expect(rollBack({ users: [{ id: 1, plan: "Paid" }] }, {})).rejects.toThrow("repair or delete such rows first");
+});

@@ -2,14 +2,13 @@ import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type { MigrationStep } from "../../protocol/replicated/system-port.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { WireError } from "../../wire/wire-error.ts";
-import { ConversionError } from "../conversions/conversion-error.ts";
 import { existsIn } from "../definition.ts";
 import type { BuildContext, Context, ServiceCode } from "../service-code.ts";
 import type { Database, RowGuard } from "../tables/database.ts";
 import { rowIn, type StoredTable } from "../tables/stored-table.ts";
 import { Transactions } from "../transactions/transactions.ts";
 import { lineOfFault } from "../upgrades/findings.ts";
-import { rewrittenRow, storedRowName } from "../upgrades/row-fit.ts";
+import { reasonOfMisfit, rewrittenRow, storedRowName } from "../upgrades/row-fit.ts";
 import { Draft } from "./draft.ts";
 import { type BuildStep, converts, mustRewrite, type Stage, stagesOf } from "./plan.ts";
 import { StepRun } from "./step-run.ts";
@@ -217,7 +216,7 @@ export class TableBuild {
         this.draft.uncount(table, text, rowIn(stored.message));
         database.put(table, rewrittenRow(table, stored, version));
       } catch (cause) {
-        const problem = cause instanceof ConversionError ? cause.reason : textOfThrown(cause);
+        const problem = reasonOfMisfit(cause, this.#to < this.#from);
         const row = storedRowName(table, text);
         database.forgetClosed();
         throw new Error(`${row} does not fit version ${version} of the schema: ${problem}`, { cause });
