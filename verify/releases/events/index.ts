@@ -1,10 +1,13 @@
 import { tables } from "../history/records.ts";
 import type { World } from "../world/world.ts";
+import { switchBranch } from "./branches.ts";
 import { randomCall, retryWithKey, tipWithKey, visit } from "./calls.ts";
+import { killAndEditUp } from "./edited-up.ts";
+import { rollBackWithLoss } from "./faulty-rollbacks.ts";
+import { deployFault, deployWrongStep, killInStep } from "./faulty-upgrades.ts";
 import { lookAtPage } from "./open-page.ts";
 import { kill, killAndDeploy, randomDeploy, rollBack, switchVersion } from "./operator.ts";
 import { exportRows, importRows } from "./rows.ts";
-import { deployFault, deployWrongStep, killAndEditUp, killInStep, rollBackWithLoss, switchBranch } from "./slips.ts";
 import { tryAndDeploy } from "./trial.ts";
 import { workByFrames, workByJson } from "./workers.ts";
 

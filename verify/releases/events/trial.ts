@@ -2,8 +2,8 @@ import { tables } from "../history/records.ts";
 import type { Code } from "../world/server-process.ts";
 import { Violation } from "../world/violation.ts";
 import type { World } from "../world/world.ts";
+import { faultsOfNextRelease } from "./faulty-upgrades.ts";
 import { deploy, prepareChange, switchVersion } from "./operator.ts";
-import { faultsOfNextRelease } from "./slips.ts";
 
 /** Runs `--try-upgrade` beside the server, and then the real upgrade. Both must have the same verdict. */
 export async function tryAndDeploy(world: World): Promise<void> {
