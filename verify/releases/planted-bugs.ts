@@ -84,6 +84,6 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
     original: "to < from && !checks.acceptsLoss",
     mutated: "false",
     plan: migrated("scale", "price"),
-    only: ["deploy", "lossy-roll-back"],
+    only: ["deploy", "faulty-roll-back"],
   },
 };

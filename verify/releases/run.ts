@@ -4,10 +4,9 @@ import { checkedCall } from "./events/calls.ts";
 import { type Event, events } from "./events/index.ts";
 import { deploy, finishRewrite, restart, stop } from "./events/operator.ts";
 import { randomFacts } from "./events/random-facts.ts";
-import { exportRows } from "./events/rows.ts";
+import { exportRows, exportTables } from "./events/rows.ts";
 import { workByFrames } from "./events/workers.ts";
 import { History, type Plan } from "./history/history.ts";
-import { tables } from "./history/records.ts";
 import { Project } from "./service/project.ts";
 import { CUSTOMERS, STAFF } from "./service/shop.ts";
 import { ServerProcess } from "./world/server-process.ts";
@@ -107,7 +106,7 @@ async function closeShop(world: World): Promise<void> {
       await exportRows(world, "receipts");
       return receipts.owed.length === 0 ? undefined : `these handlers never run: ${receipts.owed.join(", ")}`;
     });
-    for (const table of tables) await exportRows(world, table);
+    await exportTables(world);
   }
   await stop(world);
 }

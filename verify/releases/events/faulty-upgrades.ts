@@ -3,13 +3,13 @@
 import { type Edit, migrates } from "../history/edits.ts";
 import type { Fact } from "../history/forms.ts";
 import { mapSlots } from "../history/history.ts";
-import { keyOf, rowOf, slotNamed, tables, tableWith } from "../history/records.ts";
-import type { Fault } from "../service/faults.ts";
+import { keyOf, rowOf, slotNamed, tableWith } from "../history/records.ts";
+import type { Fault, StepFault } from "../service/faults.ts";
 import { Violation } from "../world/violation.ts";
 import type { World } from "../world/world.ts";
 import { checkKeptState } from "./kept-state.ts";
 import { prepareChange, restart, stop } from "./operator.ts";
-import { exportRows } from "./rows.ts";
+import { exportTables } from "./rows.ts";
 
 /** The upgrade to the next release must fail, and change nothing. */
 export async function deployFault(world: World): Promise<void> {
@@ -58,16 +58,16 @@ export async function deployWrongStep(world: World): Promise<void> {
   await restart(world);
 }
 
-export async function restartUnchanged(world: World): Promise<void> {
+async function restartUnchanged(world: World): Promise<void> {
   await restart(world);
-  for (const table of tables) await exportRows(world, table);
+  await exportTables(world);
 }
 
 /** A fault at a random row, in a step of the release that keeps its table. */
 export function faultAtRow(
   { history, reference, random }: World,
   release: number,
-  kind: Extract<Fault, { key: unknown }>["kind"],
+  kind: StepFault["kind"],
 ): Fault | undefined {
   const faults = history.plan.edits.flatMap((edit): Fault[] => {
     const table = tableWith(edit.slot);

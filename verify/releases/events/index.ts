@@ -3,7 +3,7 @@ import type { World } from "../world/world.ts";
 import { switchBranch } from "./branches.ts";
 import { randomCall, retryWithKey, tipWithKey, visit } from "./calls.ts";
 import { killAndEditUp } from "./edited-up.ts";
-import { rollBackWithLoss } from "./faulty-rollbacks.ts";
+import { rollBackWithFault } from "./faulty-rollbacks.ts";
 import { deployFault, deployWrongStep, killInStep } from "./faulty-upgrades.ts";
 import { lookAtPage } from "./open-page.ts";
 import { kill, killAndDeploy, randomDeploy, rollBack, switchVersion } from "./operator.ts";
@@ -49,7 +49,7 @@ export const events: Readonly<Record<string, Event>> = {
   fault: { weight: 6, run: deployFault },
   "kill-in-step": { weight: 2, run: killInStep },
   "wrong-step": { weight: 2, run: deployWrongStep },
-  "lossy-roll-back": { weight: 2, run: rollBackWithLoss },
+  "faulty-roll-back": { weight: 4, run: rollBackWithFault },
   "edit-up": { weight: 1, run: (world) => killAndEditUp(world, "upgrade") },
   "place-and-edit-up": { weight: 1, run: (world) => killAndEditUp(world, "command") },
   branch: { weight: 4, weightAfterChange: 30, run: switchBranch },

@@ -2,12 +2,19 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Fields } from "../history/forms.ts";
-import { keyOf, records, rowOf, slotsWithin, type Table } from "../history/records.ts";
+import { keyOf, records, rowOf, slotsWithin, type Table, tables } from "../history/records.ts";
 import { differenceOf } from "../world/difference.ts";
 import { hasGap, isTooRich, mayBeLocked } from "../world/reasons.ts";
 import { Reference } from "../world/reference.ts";
 import { type Check, Violation } from "../world/violation.ts";
 import type { World } from "../world/world.ts";
+
+/** The tables that only calls change. Timers and jobs add receipts at any time. */
+export const STABLE_TABLES: readonly Table[] = tables.filter((table) => table !== "receipts");
+
+export async function exportTables(world: World): Promise<void> {
+  for (const table of tables) await exportRows(world, table);
+}
 
 /** Exports a table, and compares each row in the version with which it is marked. */
 export async function exportRows(world: World, table: Table): Promise<void> {

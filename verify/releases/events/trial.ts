@@ -1,4 +1,4 @@
-import { tables } from "../history/records.ts";
+import { STABLE_TABLES } from "./rows.ts";
 import type { Code } from "../world/server-process.ts";
 import { Violation } from "../world/violation.ts";
 import type { World } from "../world/world.ts";
@@ -31,7 +31,7 @@ export async function tryAndDeploy(world: World): Promise<void> {
 }
 
 function checkCounts({ history, reference, deployment }: World, release: number, report: string): void {
-  for (const table of tables.filter((table) => table !== "receipts")) {
+  for (const table of STABLE_TABLES) {
     const count = reference.rows(table).length;
     const [before, after] = [deployment.active, release].map((version) => history.tableName(table, version));
     const lines = [`^${before}: ${count} rows? before`, `^${after}: .* before, ${count} after`];

@@ -2,11 +2,11 @@ import { isDeepStrictEqual } from "node:util";
 import type { Edit } from "../history/edits.ts";
 import type { Fact, Fields, Form } from "../history/forms.ts";
 import type { History } from "../history/history.ts";
-import { REFUSED_AMOUNT } from "../history/records.ts";
+import { keyOf, REFUSED_AMOUNT, slotNamed, standIns } from "../history/records.ts";
 import type { Fault } from "./faults.ts";
 import { migrationsUpTo, versionChangedOf } from "./migrations.ts";
 import { type Context, releaseStore } from "./release-store.ts";
-import { commands, GUEST, type Handler, isAdmitted, isAllowed, orderChanged, queries, receiptWorth } from "./shop.ts";
+import { BAN_SCOPE, commands, GUEST, type Handler, isAdmitted, isAllowed, orderChanged, queries, receiptWorth } from "./shop.ts";
 
 /** The handlers of a release. Like a team's, they know only that release's shape. */
 export function handlersOf(history: History, release: number, fault?: Fault): object {
@@ -23,16 +23,15 @@ export function handlersOf(history: History, release: number, fault?: Fault): ob
   const receipt = (ticket: unknown, args: readonly Fields[], context: Context) =>
     store(context).put("receipts", { ticket, worth: receiptWorth(args, store(context)) });
   const converted = history.editsInCode(release).filter((edit) => edit.by === "conversion");
-  const versionChanged = versionChangedOf(history, release);
+  const versionChanged = withEmptying(versionChangedOf(history, release), "versionChanged", history, fault);
+  const changed = ({ before, after }: { before?: Fields; after?: Fields }, context: Context) =>
+    orderChanged(before && read("Order", before), after && read("Order", after), store(context));
   return {
     commands: mapHandlers(commands, call),
     queries: mapHandlers(queries, call),
     allow: { ...mapHandlers({ ...commands, ...queries }, rule), [history.recordName("Charge", release)]: () => true },
     caller: (proven: unknown, context: Context) => (isAdmitted(store(context), context.user) ? proven : undefined),
-    changed: {
-      orders: ({ before, after }: { before?: Fields; after?: Fields }, context: Context) =>
-        orderChanged(before && read("Order", before), after && read("Order", after), store(context)),
-    },
+    changed: { orders: withEmptying(changed, "changed", history, fault) },
     timers: { reminder: (ticket: string, context: Context) => receipt(ticket, [], context) },
     jobs: {
       [history.recordName("Charge", release)]: {
@@ -63,18 +62,41 @@ function mapHandlers(handlers: typeof commands, wrap: (name: string, handler: Ha
   return Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, wrap(name, handler)]));
 }
 
+type EventHandler<Event> = (event: Event, context: Context) => void;
+
+/** If the fault is in this handler, lets it empty a table in a rollback. */
+function withEmptying<Event>(
+  handler: EventHandler<Event> | undefined,
+  name: "versionChanged" | "changed",
+  history: History,
+  fault: Fault | undefined,
+): EventHandler<Event> | undefined {
+  if (fault === undefined || !("table" in fault) || fault.kind !== `emptying ${name}`) return handler;
+  const { table, release } = fault;
+  const tableName = history.tableName(table, release);
+  return (event, context) => {
+    const { tables, version = release } = context;
+    for (const row of version < release ? (tables[tableName]?.range() ?? []) : [])
+      tables[tableName]?.delete(...(tableName === table ? [] : [BAN_SCOPE]), row[keyOf[table]]);
+    handler?.(event, context);
+  };
+}
+
 function conversionOf(history: History, edit: Edit, anyFault: Fault | undefined): object {
   const { sources, targets } = history.endsOf(edit);
   const older = { form: history.form(edit.slot, edit.release - 1), names: sources };
   const newer = { form: history.form(edit.slot, edit.release), names: targets };
-  const fault = anyFault?.release === edit.release && anyFault.slot === edit.slot ? anyFault : undefined;
+  const fault = anyFault?.release === edit.release && "slot" in anyFault && anyFault.slot === edit.slot ? anyFault : undefined;
   const isEdited = fault?.kind === "edited up";
   const up = converter(older, newer, (fact) => {
     const isFaulty = fault?.kind === "throwing up" && isDeepStrictEqual(fact, fault.fact);
     if (isFaulty || (edit.refusesAmount && fact === REFUSED_AMOUNT)) throw new Error(`up refuses ${fact}`);
     return isEdited ? Number(fact) + 1 : fact;
   });
-  const down = converter(newer, older, (fact) => (isEdited ? Number(fact) - 1 : fact));
+  const down = converter(newer, older, (fact) => {
+    if (fault?.kind === "constant down") return standIns[slotNamed(edit.slot).kind];
+    return isEdited ? Number(fact) - 1 : fact;
+  });
   return edit.kind === "backfill" ? { up } : { up, down };
 }
 

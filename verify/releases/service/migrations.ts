@@ -1,8 +1,8 @@
 import { type Edit, migrates, movesRows } from "../history/edits.ts";
 import { type Fact, type Fields, type Form, renamed } from "../history/forms.ts";
 import { type History, mapSlots } from "../history/history.ts";
-import { keyOf, records, rowOf, type Table, tables, tableWith } from "../history/records.ts";
-import type { Fault } from "./faults.ts";
+import { keyOf, records, rowOf, slotNamed, standIns, type Table, tables, tableWith } from "../history/records.ts";
+import { downFaults, type Fault, type StepFault } from "./faults.ts";
 import type { Context } from "./release-store.ts";
 import { BAN_SCOPE } from "./shop.ts";
 
@@ -60,8 +60,6 @@ function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[
   const { release, kind, style } = edit;
   const up = (row: Fields) => convertRow(site, row, release - 1, release);
   const down = (row: Fields) => convertRow(site, row, release, release - 1);
-  const isDeleted = (row: Fields) =>
-    fault?.kind === "deleting down" && tableWith(fault.slot) === table && row[keyOf[table]] === fault.key;
   const source = history.tableName(table, release - 1);
   const target = history.tableName(table, release);
   const name = `${table}In${release}`;
@@ -71,18 +69,20 @@ function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[
     return [{ name, table: history.differs(edit, "table") ? "receipts" : source, steps }];
   }
   if (source === target) {
-    const choice = table === "orders" && history.plan.skipsChanged && { changed: { orders: "skip" } };
-    const steps = {
-      up: styled(withFault(site, up, fault), style),
-      down: (row: Fields) => (isDeleted(row) ? null : down(row)),
-    };
+    const runsChanged = fault?.kind === "counting changed" || fault?.kind === "emptying changed";
+    const changed = { orders: runsChanged ? "run" : "skip" };
+    const choice = table === "orders" && history.plan.skipsChanged && { changed };
+    const rowFault = fault !== undefined && "key" in fault && tableWith(fault.slot) === table ? fault : undefined;
+    const steps = { up: styled(faultyUp(site, up, rowFault), style), down: faultyDown(site, down, rowFault) };
     return [{ name, table: source, fills, steps: { ...steps, ...choice } }];
   }
 
   const move: Step = (row, context) => void context.tables[target]?.put(up(row));
   const moveBack: Step = (row, context) => void context.tables[source]?.put(down(row));
   // A second migration would name the new table, and so protect it in any case. Both tables have a row for each customer.
-  const copyBack: Step = ({ user }, context) => moveBack(context.tables[target]?.get(BAN_SCOPE, user) ?? {}, context);
+  const noBan = (user: unknown) => history.write("Ban", { user, scope: BAN_SCOPE, debt: 0 }, release);
+  const copyBack: Step = ({ user }, context) =>
+    moveBack(context.tables[target]?.get(BAN_SCOPE, user) ?? noBan(user), context);
   if (kind === "copy") return [{ name, table: source, fills, steps: { up: styled(move, style), down: copyBack } }];
   return [
     { name, table: source, fills, steps: { up: styled(move, style), down() {} } },
@@ -107,13 +107,10 @@ function styled(step: Step, style: Edit["style"]): Step {
 }
 
 /** Only the code of the edit's own release has faults, so the fields have the names of that release. */
-function withFault({ history, table }: Site, up: (row: Fields) => Fields, fault: Fault | undefined): Step {
-  if (fault === undefined || !("key" in fault) || fault.kind === "deleting down") return up;
-  const edit = history
-    .editsBetween(rowOf[table], fault.release - 1, fault.release)
-    .find(({ slot }) => slot === fault.slot);
-  if (edit === undefined) return up;
-  const [target = ""] = history.endsOf(edit).targets;
+function faultyUp({ history, table }: Site, up: (row: Fields) => Fields, fault: StepFault | undefined): Step {
+  if (fault === undefined || downFaults.some((kind) => kind === fault.kind)) return up;
+  const edit = history.plan.edits.find(({ release, slot }) => release === fault.release && slot === fault.slot);
+  const [target = ""] = edit === undefined ? [] : history.endsOf(edit).targets;
   return (row) => {
     if (row[keyOf[table]] !== fault.key) return up(row);
     if (fault.kind === "no return") return undefined;
@@ -124,6 +121,19 @@ function withFault({ history, table }: Site, up: (row: Fields) => Fields, fault:
       const fields = history.form(slot, fault.release).write(history.form(slot, fault.release - 1).read(given));
       // An author spreads the given row, so the real field keeps its fallback.
       return slot === fault.slot ? { ...fields, [target]: given[target], [`${target}x`]: fields[target] } : fields;
+    });
+  };
+}
+
+function faultyDown({ history, table }: Site, down: (row: Fields) => Fields, fault: StepFault | undefined): Step {
+  return (row) => {
+    if (fault === undefined || row[keyOf[table]] !== fault.key) return down(row);
+    if (fault.kind === "deleting down") return null;
+    if (fault.kind === "silent down") return undefined;
+    if (fault.kind !== "inventing down") return down(row);
+    return mapSlots(rowOf[table], down(row), (slot, given) => {
+      const form = history.form(slot, fault.release - 1);
+      return form.write(slot === fault.slot ? standIns[slotNamed(slot).kind] : form.read(given));
     });
   };
 }

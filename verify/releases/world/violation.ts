@@ -19,3 +19,13 @@ export class Violation extends Error {
     this.check = check;
   }
 }
+
+/** Runs ordinary comparisons in a special situation, and reports their violations under the check of that situation. */
+export async function asCheck(check: Check, situation: string, run: () => Promise<void>): Promise<void> {
+  try {
+    await run();
+  } catch (error) {
+    if (!(error instanceof Violation) || error.check === check) throw error;
+    throw new Violation(check, `${situation}, ${error.message}`);
+  }
+}
