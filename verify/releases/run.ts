@@ -45,7 +45,7 @@ export async function* runWorlds(options: RunOptions): AsyncGenerator<WorldResul
       const world = new World(project, server, await freePorts(2));
       const seeds = new Random(seedFor(options.seed, `world ${number}`));
       const error = await runWorld(world, seeds, options).catch((thrown: Error) => thrown);
-      await world.page?.client.$client.close();
+      await world.closePage();
       if (error !== undefined) await server.kill();
       yield { number, checked: [...project.checked.splice(0), ...world.checked], trace: world.trace, error };
     }
@@ -95,7 +95,7 @@ async function openShop(world: World): Promise<void> {
 /** Whatever has happened, all jobs must end, and the store must reach the newest release with the reference's rows. */
 async function closeShop(world: World): Promise<void> {
   const { deployment, receipts } = world;
-  await world.page?.client.$client.close();
+  await world.closePage();
   for (let release = deployment.active; release <= world.history.newest; release++) {
     if (deployment.code.release !== release) await deploy(world, { release, upgrade: "at-start" });
     // No job is left, so only a lasting obstacle remains, such as a stored answer of a retired release.

@@ -46,6 +46,8 @@ export async function deployWrongStep(world: World): Promise<void> {
   const fault = faultAtRow(world, active + 1, "deleting up");
   if (fault === undefined) return;
   await prepareChange(world);
+  // The copy has the same address.
+  await world.closePage();
   await stop(world);
   await deployment.onCopy(async () => {
     const error = await deployment.start({ release: fault.release, upgrade: "at-start", fault });

@@ -10,7 +10,7 @@ import { describe } from "./calls.ts";
 /** Checks that a watch has shown only answers of the reference, and that it catches up. */
 export async function lookAtPage(world: World): Promise<void> {
   world.page ??= await openPage(world);
-  const { release, subscription, received, answers, client } = world.page;
+  const { release, subscription, received, answers } = world.page;
   const expected = world.reference.call("Get", WATCHED, STAFF);
   const refusals = versionRefusals(world, { release, user: STAFF, way: "frames" }, "Get", WATCHED, expected);
   world.log(`look at the page of v${release}`);
@@ -27,9 +27,7 @@ export async function lookAtPage(world: World): Promise<void> {
     const difference = differenceOf(world, "GetResult", outcome.answer, expected, release);
     return difference && `a watch stays at ${describe(outcome)}: ${difference}`;
   });
-  if (!world.random.oneIn(3)) return;
-  world.page = undefined;
-  await client.$client.close();
+  if (world.random.oneIn(3)) await world.closePage();
 }
 
 async function openPage(world: World): Promise<OpenPage> {

@@ -70,6 +70,11 @@ export class World {
     return this.random.oneIn(3) ? this.deployment.active : this.random.wholeBetween(1, this.history.newest);
   }
 
+  async closePage(): Promise<void> {
+    await this.page?.client.$client.close();
+    this.page = undefined;
+  }
+
   /** Adopts a copy of the reference, because the real service has made the same change. */
   commit(changed: Reference): void {
     this.reference = changed;
