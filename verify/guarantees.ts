@@ -154,7 +154,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "a second process": { nemesis: [kept, "a displaced server answers nothing"] },
 
   "A value crosses a release": {
-    releases: ["right answers", "right access", "right jobs", "right events"],
+    releases: ["right answers", "right access", "right jobs", "right events", "edited conversions"],
   },
   "Otherwise the call or the upgrade": { releases: ["confirmed refusals", "right rows"] },
   "The state from before each": { releases: ["kept states"] },
@@ -162,6 +162,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "An answered command keeps its outcome": { nemesis: [kept], simulator: ["divergence found"] },
   "The log has a digest": { simulator: ["divergence found", "equal outcomes pass"] },
   "Every follower and every restart": {
+    releases: ["equal replays"],
     nemesis: ["all servers have the same rows"],
     simulator: ["divergence found", "wrong state kept apart"],
   },

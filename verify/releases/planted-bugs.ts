@@ -86,4 +86,20 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
     plan: migrated("scale", "price"),
     only: ["deploy", "faulty-roll-back"],
   },
+  "equal replays": {
+    // Only the leader runs the steps.
+    file: "runtime/service/build/state-build.ts",
+    original: "yield* tables.run();",
+    mutated: "",
+    plan: migrated("scale", "price"),
+    only: ["replay"],
+  },
+  "edited conversions": {
+    // A waiting job is converted when a worker takes it, and not at the upgrade.
+    file: "runtime/service/upgrades/service-migrator.ts",
+    original: 'messages.transcoded("work", payload, to) ?? payload',
+    mutated: "payload",
+    plan: { edits: [{ release: 2, kind: "scale", slot: "price", by: "conversion" }] },
+    only: ["edit-up"],
+  },
 };

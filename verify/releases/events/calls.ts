@@ -5,7 +5,7 @@ import { differenceOf } from "../world/difference.ts";
 import { hasGap, isRefusedByUp, isReshaped, isTooRich, mayBeLocked, versionRefusals } from "../world/reasons.ts";
 import { type Answer, Reference } from "../world/reference.ts";
 import { Violation } from "../world/violation.ts";
-import { GLANCE_MS, PATIENCE_MS, type World } from "../world/world.ts";
+import { GLANCE_MS, type KeyedCall, PATIENCE_MS, type World } from "../world/world.ts";
 import { randomFacts } from "./random-facts.ts";
 
 export async function randomCall(world: World, name: string): Promise<void> {
@@ -67,8 +67,7 @@ function checkNothingLost(
     throw new Violation("right answers", `${name} has succeeded, but lost its ${lost[0].slot}`);
 }
 
-export async function tipWithKey(world: World): Promise<void> {
-  const release = world.anyRelease();
+export async function tipWithKey(world: World, release: number = world.anyRelease()): Promise<void> {
   const caller: Caller = { release, user: STAFF, way: world.random.oneOf("frames", "json") };
   const key = world.newTicket("key");
   const args = randomFacts(world, "Tip", release);
@@ -77,12 +76,14 @@ export async function tipWithKey(world: World): Promise<void> {
   if (answer !== undefined) world.keyedCalls.push({ key, args, answer, release, version });
 }
 
-/** Repeats a command in any release. It must get its first answer, and later checks notice if it is applied again. */
 export async function retryWithKey(world: World): Promise<void> {
+  const first = world.random.pickIfAny(world.keyedCalls);
+  if (first !== undefined) await retry(world, first, world.random.oneIn(3) ? first.release : world.anyRelease());
+}
+
+/** Repeats a command in any release. It must get its first answer, and later checks notice if it is applied again. */
+export async function retry(world: World, first: KeyedCall, release: number): Promise<void> {
   const { history, random, deployment } = world;
-  const first = random.pickIfAny(world.keyedCalls);
-  if (first === undefined) return;
-  const release = random.oneIn(3) ? first.release : world.anyRelease();
   const caller: Caller = { release, user: STAFF, way: random.oneOf("frames", "json") };
   const stored =
     typeof first.answer === "string" ? first.answer : history.narrow("TipResult", first.answer, first.version);

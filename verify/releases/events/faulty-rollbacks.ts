@@ -4,7 +4,7 @@ import { downFaults, type Fault } from "../service/faults.ts";
 import { asCheck, Violation } from "../world/violation.ts";
 import type { World } from "../world/world.ts";
 import { faultAtRow } from "./faulty-upgrades.ts";
-import { prepareChange, restart, stop } from "./operator.ts";
+import { finishRewrite, prepareChange, restart, stop } from "./operator.ts";
 import { exportTables, STABLE_TABLES } from "./rows.ts";
 
 /** Rolls back with a faulty `down`, `changed` or `versionChanged`. Whether that is refused or not, the rows must return. */
@@ -24,6 +24,7 @@ export async function rollBackWithFault(world: World): Promise<void> {
     if (error === undefined) await upgradeAgain(world, fault);
     deployment.code = code;
     await restart(world);
+    await finishRewrite(world);
     await exportTables(world);
   });
   world.checked.push(`${error === undefined ? "harmless" : "refused"} rollbacks with "${fault.kind}"`);

@@ -6,7 +6,8 @@ import { killAndEditUp } from "./edited-up.ts";
 import { rollBackWithFault } from "./faulty-rollbacks.ts";
 import { deployFault, deployWrongStep, killInStep } from "./faulty-upgrades.ts";
 import { lookAtPage } from "./open-page.ts";
-import { kill, killAndDeploy, randomDeploy, rollBack, switchVersion } from "./operator.ts";
+import { kill, killAndDeploy, randomDeploy, rollBack, switchVersion, upgradeAndExport } from "./operator.ts";
+import { replayUpgrade } from "./replay.ts";
 import { exportRows, importRows } from "./rows.ts";
 import { tryAndDeploy } from "./trial.ts";
 import { workByFrames, workByJson } from "./workers.ts";
@@ -43,6 +44,8 @@ export const events: Readonly<Record<string, Event>> = {
   import: { weight: 4, run: importRows },
   deploy: { weight: 4, run: (world) => randomDeploy(world, "at-start") },
   "deploy-manual": { weight: 7, run: (world) => randomDeploy(world, "manual") },
+  "upgrade-and-export": { weight: 1, run: upgradeAndExport },
+  replay: { weight: 2, run: replayUpgrade },
   switch: { weight: 12, run: switchVersion },
   "roll-back": { weight: 3, run: rollBack },
   "kill-and-deploy": { weight: 1, run: killAndDeploy },

@@ -3,7 +3,7 @@ import type { Code, Reply } from "../world/server-process.ts";
 import { Violation } from "../world/violation.ts";
 import { eventually, type World } from "../world/world.ts";
 import { checkKeptState } from "./kept-state.ts";
-import { exportRows } from "./rows.ts";
+import { exportRows, exportTables } from "./rows.ts";
 
 /** Deploys the active release or a later one, and sometimes skips releases. */
 export function randomDeploy(world: World, upgrade: Code["upgrade"]): Promise<void> {
@@ -11,8 +11,23 @@ export function randomDeploy(world: World, upgrade: Code["upgrade"]): Promise<vo
   return deploy(world, { release, upgrade });
 }
 
-/** Stops the server and starts other code. If that is refused, the former code must start again. */
+/** Deploys the next release, and compares all rows before any call can overwrite a wrong one. */
+export async function upgradeAndExport(world: World): Promise<void> {
+  const release = world.deployment.active + 1;
+  if (release > world.history.newest) return;
+  await replaceCode(world, { release, upgrade: "at-start", hasUsualBatches: true });
+  await finishRewrite(world);
+  await exportTables(world);
+}
+
 export async function deploy(world: World, code: Code): Promise<void> {
+  const { active } = world.deployment;
+  await replaceCode(world, code);
+  if (world.deployment.active !== active) await checkKeptState(world, active);
+}
+
+/** Stops the server and starts other code. If that is refused, the former code must start again. */
+async function replaceCode(world: World, code: Code): Promise<void> {
   const { deployment } = world;
   await prepareChange(world);
   const { active } = deployment;
@@ -24,7 +39,6 @@ export async function deploy(world: World, code: Code): Promise<void> {
   judgeChange(world, expected > active + 1 ? "skipping deploys" : "deploys", error, obstacle);
   if (error !== undefined) await restart(world);
   else checkActive(world, expected);
-  if (deployment.active !== active) await checkKeptState(world, active);
 }
 
 /** If the code can roll, upgrades to the code's release or rolls back to the one before. */

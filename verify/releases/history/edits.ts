@@ -20,8 +20,11 @@ export interface Edit {
   readonly slot: string;
   /** A migration converts only rows. In calls and jobs, its edit removes fields and adds unrelated ones. */
   readonly by?: "conversion" | "migration";
-  /** How the author writes a migration's function, or the handler that replaces it. Default: as a plain function. */
-  readonly style?: "wrapped" | "defaulted" | "versionChanged";
+  /**
+   * How the author writes a migration's function, or the handler that replaces it. Default: as a plain function.
+   * `recounting` fits only a history whose one edit is of the price, and it has no right rollback.
+   */
+  readonly style?: "wrapped" | "defaulted" | "versionChanged" | "recounting";
   /** Whether the conversion's `up` throws for `REFUSED_AMOUNT`. */
   readonly refusesAmount?: boolean;
   /** The new mark of a respelt number. */

@@ -6,7 +6,17 @@ import { keyOf, REFUSED_AMOUNT, slotNamed, standIns } from "../history/records.t
 import type { Fault } from "./faults.ts";
 import { migrationsUpTo, versionChangedOf } from "./migrations.ts";
 import { type Context, releaseStore } from "./release-store.ts";
-import { BAN_SCOPE, commands, GUEST, type Handler, isAdmitted, isAllowed, orderChanged, queries, receiptWorth } from "./shop.ts";
+import {
+  BAN_SCOPE,
+  commands,
+  GUEST,
+  type Handler,
+  isAdmitted,
+  isAllowed,
+  orderChanged,
+  queries,
+  receiptWorth,
+} from "./shop.ts";
 
 /** The handlers of a release. Like a team's, they know only that release's shape. */
 export function handlersOf(history: History, release: number, fault?: Fault): object {
@@ -86,7 +96,8 @@ function conversionOf(history: History, edit: Edit, anyFault: Fault | undefined)
   const { sources, targets } = history.endsOf(edit);
   const older = { form: history.form(edit.slot, edit.release - 1), names: sources };
   const newer = { form: history.form(edit.slot, edit.release), names: targets };
-  const fault = anyFault?.release === edit.release && "slot" in anyFault && anyFault.slot === edit.slot ? anyFault : undefined;
+  const fault =
+    anyFault?.release === edit.release && "slot" in anyFault && anyFault.slot === edit.slot ? anyFault : undefined;
   const isEdited = fault?.kind === "edited up";
   const up = converter(older, newer, (fact) => {
     const isFaulty = fault?.kind === "throwing up" && isDeepStrictEqual(fact, fault.fact);

@@ -3,6 +3,7 @@ import { type Fact, type Fields, type Form, renamed } from "../history/forms.ts"
 import { type History, mapSlots } from "../history/history.ts";
 import { keyOf, records, rowOf, slotNamed, standIns, type Table, tables, tableWith } from "../history/records.ts";
 import { downFaults, type Fault, type StepFault } from "./faults.ts";
+import { recount } from "./recount.ts";
 import type { Context } from "./release-store.ts";
 import { BAN_SCOPE } from "./shop.ts";
 
@@ -67,6 +68,10 @@ function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[
   if (kind === "touch") {
     const steps = { up: (row: Fields) => row, down: (row: Fields) => row };
     return [{ name, table: history.differs(edit, "table") ? "receipts" : source, steps }];
+  }
+  if (style === "recounting") {
+    const step: Step = (row, context) => recount(history, release, up(row), context);
+    return [{ name, table: source, steps: { up: step, down, changed: { orders: "run" } } }];
   }
   if (source === target) {
     const runsChanged = fault?.kind === "counting changed" || fault?.kind === "emptying changed";

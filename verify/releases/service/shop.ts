@@ -87,7 +87,7 @@ export function receiptWorth(args: readonly Fields[], store: Store): number {
 }
 
 /** A number that depends on every fact except the remarks. */
-function worthOf(value: unknown): number {
+export function worthOf(value: unknown): number {
   if (typeof value === "number") return value;
   if (typeof value === "string") return Buffer.from(value).reduce((sum, byte) => sum + byte, 0);
   const parts = Object.entries(value ?? {}).filter(([name]) => slots[name]?.kind !== "remark");

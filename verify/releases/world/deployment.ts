@@ -93,6 +93,11 @@ export class Deployment {
     return newest && join(folder, newest);
   }
 
+  async hasUpgradeInLog(): Promise<boolean> {
+    const { stdout } = await this.#project.hawser(["log", this.#data, "--json"]);
+    return stdout.includes('"Version"');
+  }
+
   rowsIn(place: string, table: string): Promise<Fields[] | string> {
     return this.#linesOf(["rows", place, table, "--with-version"]);
   }
@@ -118,8 +123,8 @@ export class Deployment {
     const history = other ?? this.#project.history;
     const folder = join(this.#project.folder, other === undefined ? "" : BRANCH);
     const addresses = { address: "tcp://127.0.0.1:0", httpAddress: this.url, adminAddress: this.#adminUrl };
-    const storage = this.#server.isOnDisk && ({ stateStorage: "disk" } as const);
-    const settings = { ...addresses, ...storage, data: this.#data, operatorToken };
+    const stateStorage = this.#server.isOnDisk === (code.hasOtherStorage === true) ? "memory" : "disk";
+    const settings = { ...addresses, stateStorage, data: this.#data, operatorToken } as const;
     return { type: "start", sources, folder, plan: history.plan, code, settings };
   }
 }

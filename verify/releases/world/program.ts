@@ -21,7 +21,7 @@ export async function programOf({ folder, plan, code }: StartOrder): Promise<Omi
     api,
     webSocket: true,
     // A rewrite then lasts long enough for calls and kills to meet it.
-    limits: { rowsRewrittenPerEntryMax: 1 },
+    limits: code.hasUsualBatches ? {} : { rowsRewrittenPerEntryMax: 1 },
     user: ({ token }) => ({ name: token, claims: { isStaff: token === STAFF } }),
   };
 }

@@ -10,6 +10,12 @@ export interface Code {
   readonly upgrade: "at-start" | "manual";
   readonly fault?: Fault;
   readonly isOtherBranch?: boolean;
+  /** Whether an entry rewrites the default number of rows. Batches of one row would hide what depends on their size. */
+  readonly hasUsualBatches?: boolean;
+  /** Whether the state is on disk in a run that has it in memory, or the other way round. */
+  readonly hasOtherStorage?: boolean;
+  /** Whether the store refuses all snapshots, so that its log keeps the upgrade. */
+  readonly failsSnapshots?: boolean;
 }
 
 export interface StartOrder {
@@ -19,7 +25,7 @@ export interface StartOrder {
   readonly plan: Plan;
   readonly code: Code;
   readonly settings: Readonly<Record<"address" | "httpAddress" | "adminAddress" | "data" | "operatorToken", string>> & {
-    readonly stateStorage?: "disk";
+    readonly stateStorage: "memory" | "disk";
   };
 }
 

@@ -2,10 +2,13 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { inspect } from "node:util";
 import type { StartedService } from "hawser";
+import type { ConsensusEngine } from "../../../runtime/engine/consensus.ts";
+import { importFrom } from "../service/import-from.ts";
 import { loadHawser, programOf } from "./program.ts";
 import type { Order, Reply, StartOrder } from "./server-process.ts";
 
 let running: StartedService | undefined;
+let saveSnapshot: ConsensusEngine["saveSnapshot"] | undefined;
 const logged: string[] = [];
 
 process.on("disconnect", () => process.exit());
@@ -27,10 +30,20 @@ async function carryOut(order: Order): Promise<undefined> {
 
 async function start(order: StartOrder): Promise<void> {
   const { startService } = await loadHawser(order);
+  await setSnapshotFault(order);
   const error = (fields: object, text: string) =>
     void logged.push(`${text} ${inspect(fields, { breakLength: Infinity })}`);
   const logger = { debug() {}, info() {}, warn() {}, error };
   running = await startService({ ...(await programOf(order)), logger, settings: order.settings });
+}
+
+/** The engine is made from the settings, so the fault is injected into its class. */
+async function setSnapshotFault({ sources, settings, code }: StartOrder): Promise<void> {
+  type Module = typeof import("../../../runtime/engine/lmdb/index.ts");
+  const { lmdbEngine } = await importFrom<Module>(sources, "runtime/engine/lmdb/index.ts");
+  const engines: ConsensusEngine = Object.getPrototypeOf(lmdbEngine({ directory: settings.data }));
+  saveSnapshot ??= engines.saveSnapshot;
+  engines.saveSnapshot = code.failsSnapshots ? () => Promise.reject(new Error("an injected fault")) : saveSnapshot;
 }
 
 /** Returns as soon as the version is active, while its rows are still being rewritten. */

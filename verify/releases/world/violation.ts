@@ -9,7 +9,9 @@ export type Check =
   | "refused slips"
   | "right trials"
   | "kept states"
-  | "lossless rollbacks";
+  | "lossless rollbacks"
+  | "equal replays"
+  | "edited conversions";
 
 export class Violation extends Error {
   readonly check: Check;
