@@ -16,10 +16,10 @@ function planOf(edit: Omit<Edit, "release">, more: Partial<Plan> = {}): Plan {
   return { skipsChanged: true, edits: [{ ...edit, release: 2 }], ...more };
 }
 
-function filledBy(style: NonNullable<Edit["style"]>, kind: "copy" | "backfill"): Bug {
+function filledBy(kind: "copy" | "backfill", style?: "versionChanged"): Bug {
   return {
-    name: `a banned user gets in before a ${kind} in the style ${style}`,
-    plan: planOf({ kind, slot: "debt", by: "migration", style }),
+    name: `a banned user gets in before a ${kind} by ${style ?? "a step"}`,
+    plan: planOf({ kind, slot: "debt", by: "migration", ...(style && { style }) }),
     only: ["deploy-manual", "place"],
   };
 }
@@ -38,12 +38,10 @@ const touch = branching({ kind: "touch", slot: "sum" }, "table");
 const otherUnit = branching({ kind: "scale", slot: "tip", by: "conversion" }, "unit", { marks: { tip: "unit" } });
 
 const bugs: readonly Bug[] = [
-  filledBy("wrapped", "copy"),
-  filledBy("defaulted", "copy"),
-  filledBy("versionChanged", "copy"),
-  filledBy("versionChanged", "backfill"),
-  { name: "a step misspells a field", plan: migratedPrice, only: ["fault"] },
-  { name: "a step lacks its return", plan: migratedPrice, only: ["fault"] },
+  filledBy("copy"),
+  filledBy("copy", "versionChanged"),
+  filledBy("backfill", "versionChanged"),
+  { name: "a step with a misspelt field or without its return passes", plan: migratedPrice, only: ["fault"] },
   { name: "a kill in a step changes a row", plan: migratedPrice, only: ["kill-in-step", "place"] },
   {
     name: "a newer caller's retry gets an answer without the replaced value",
@@ -53,6 +51,11 @@ const bugs: readonly Bug[] = [
   {
     name: "an edited up changes an answered value",
     plan: planOf({ kind: "scale", slot: "price", by: "conversion" }),
+    only: ["edit-up"],
+  },
+  {
+    name: "an edited up changes a stored answer",
+    plan: planOf({ kind: "scale", slot: "due", by: "conversion" }),
     only: ["edit-up"],
   },
   {

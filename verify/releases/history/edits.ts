@@ -21,10 +21,10 @@ export interface Edit {
   /** A migration converts only rows. In calls and jobs, its edit removes fields and adds unrelated ones. */
   readonly by?: "conversion" | "migration";
   /**
-   * How the author writes a migration's function, or the handler that replaces it. Default: as a plain function.
+   * `versionChanged` does the work of the migration, or its step also builds the totals anew. Default: a plain step.
    * `recounting` fits only a history whose one edit is of the price, and it has no right rollback.
    */
-  readonly style?: "wrapped" | "defaulted" | "versionChanged" | "recounting";
+  readonly style?: "versionChanged" | "recounting";
   /** Whether the conversion's `up` throws for `REFUSED_AMOUNT`. */
   readonly refusesAmount?: boolean;
   /** The new mark of a respelt number. */

@@ -88,9 +88,7 @@ function withCode(random: Random, edit: Edit, history: History): Edit {
   // Unlike a step, the handler gets the rows of the running code, so no later release may change them.
   const isLast = history.plan.edits.findLast((other) => other.slot === slot) === edit;
   const fillsBans = slot === "debt" && (kind === "copy" || kind === "backfill");
-  if (fillsBans && isLast && random.oneIn(2)) return { ...edit, style: "versionChanged" };
-  const style = random.oneOf<Edit["style"]>(undefined, "wrapped", "defaulted");
-  return style === undefined ? edit : { ...edit, style };
+  return fillsBans && isLast && random.oneIn(2) ? { ...edit, style: "versionChanged" } : edit;
 }
 
 function branchesAt(edit: Edit, history: History): readonly Branch[] {

@@ -78,7 +78,7 @@ function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[
     const changed = { orders: runsChanged ? "run" : "skip" };
     const choice = table === "orders" && history.plan.skipsChanged && { changed };
     const rowFault = fault !== undefined && "key" in fault && tableWith(fault.slot) === table ? fault : undefined;
-    const steps = { up: styled(faultyUp(site, up, rowFault), style), down: faultyDown(site, down, rowFault) };
+    const steps = { up: faultyUp(site, up, rowFault), down: faultyDown(site, down, rowFault) };
     return [{ name, table: source, fills, steps: { ...steps, ...choice } }];
   }
 
@@ -88,9 +88,9 @@ function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[
   const noBan = (user: unknown) => history.write("Ban", { user, scope: BAN_SCOPE, debt: 0 }, release);
   const copyBack: Step = ({ user }, context) =>
     moveBack(context.tables[target]?.get(BAN_SCOPE, user) ?? noBan(user), context);
-  if (kind === "copy") return [{ name, table: source, fills, steps: { up: styled(move, style), down: copyBack } }];
+  if (kind === "copy") return [{ name, table: source, fills, steps: { up: move, down: copyBack } }];
   return [
-    { name, table: source, fills, steps: { up: styled(move, style), down() {} } },
+    { name, table: source, fills, steps: { up: move, down() {} } },
     { name: `${name}Back`, table: target, steps: { down: moveBack } },
   ];
 }
@@ -102,13 +102,6 @@ function convertRow({ history, table, code }: Site, row: Fields, from: number, t
   const [misfit] = to < from ? history.misfits(record, facts, to) : [];
   if (misfit !== undefined) throw new Error(`release ${to} cannot hold this ${misfit}`);
   return mapSlots(record, facts, (slot, fields) => form(slot, to).write(fields[slot] as Fact));
-}
-
-/** The first two are what decorators and optional parameters make of a step: a function whose `length` is 1. */
-function styled(step: Step, style: Edit["style"]): Step {
-  if (style === "wrapped") return (row, ...rest) => step(row, ...rest);
-  if (style === "defaulted") return (row, context = {} as Context) => step(row, context);
-  return step;
 }
 
 /** Only the code of the edit's own release has faults, so the fields have the names of that release. */
