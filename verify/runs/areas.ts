@@ -131,7 +131,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/readme": [...projects, ...toolkit, "README.md", "examples"],
   "test/released/": [...product, "api"],
   "test/released/recovery-bugs": ["verify/recovery"],
-  "test/released/release-bugs": ["verify/releases"],
+  "test/released/release-bugs": [...servers, "verify/releases"],
   "test/runtimes/": [...http, "test/service"],
   "test/rust-guide": [...generator, "codegen/emit/rust"],
   "test/service/": [...services, ...etcd, "runtime/telemetry"],
