@@ -73,7 +73,7 @@ export async function tipWithKey(world: World, release: number = world.anyReleas
   const args = randomFacts(world, "Tip", release);
   const answer = await checkedCall(world, caller, "Tip", args, key);
   const version = Math.min(release, world.deployment.active);
-  if (answer !== undefined) world.keyedCalls.push({ key, args, answer, release, version });
+  if (answer !== undefined) world.keyedCalls.push({ key, args, answer, release, version, storedIn: version });
 }
 
 export async function retryWithKey(world: World): Promise<void> {
@@ -94,9 +94,8 @@ export async function retry(world: World, first: KeyedCall, release: number): Pr
     refusals.push("KeyReused");
   // Neither side can compare or decode the bytes of a release that its schema has retired.
   if (release < history.oldest(deployment.code.release)) refusals.push("KeyReused");
-  if (Math.min(first.version, deployment.active) < history.oldest(release)) refusals.push("Unreadable");
-  // A rollback lowers stored answers to the active version.
-  const storedIn = Math.min(first.version, deployment.active);
+  const { storedIn } = first;
+  if (storedIn < history.oldest(release)) refusals.push("Unreadable");
   // A stored answer is never converted.
   const isConverted = history
     .editsBetween("TipResult", Math.min(storedIn, release), Math.max(first.version, release))

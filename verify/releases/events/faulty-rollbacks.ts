@@ -1,5 +1,4 @@
 /** A rollback without `--accept-loss`, followed by an upgrade, changes no row, whatever the author's functions do. */
-import { tableWith } from "../history/records.ts";
 import { downFaults, type Fault } from "../service/faults.ts";
 import { asCheck, Violation } from "../world/violation.ts";
 import type { World } from "../world/world.ts";
@@ -32,6 +31,7 @@ export async function rollBackWithFault(world: World): Promise<void> {
 
 /** The promise is about the same code, whose mistake may undo itself. */
 async function upgradeAgain(world: World, fault: Fault): Promise<void> {
+  world.rolledBackTo(fault.release - 1);
   const error = await world.deployment.start({ release: fault.release, upgrade: "at-start", fault });
   if (error !== undefined) throw new Violation("lossless rollbacks", `upgrading again fails: ${error.text}`);
   await stop(world);
@@ -42,8 +42,7 @@ function faultsOfRollback(world: World): readonly Fault[] {
   const release = world.deployment.active;
   const faults = downFaults.flatMap((kind): Fault[] | Fault => faultAtRow(world, release, kind) ?? []);
   for (const { release: since, slot, by } of history.plan.edits) {
-    if (since === release && by === "conversion" && tableWith(slot) !== undefined)
-      faults.push({ release, slot, kind: "constant down" });
+    if (since === release && by === "conversion") faults.push({ release, slot, kind: "constant down" });
   }
   for (const table of STABLE_TABLES) faults.push({ release, kind: "emptying versionChanged", table });
   // Only a step that writes orders calls their handler.

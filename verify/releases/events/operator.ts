@@ -54,7 +54,9 @@ export async function switchVersion(world: World): Promise<void> {
   world.log(`upgrade --to ${version}`);
   judgeChange(world, isUpgrade ? "upgrades" : "rollbacks", error, obstacle);
   checkActive(world, error === undefined ? version : active);
-  if (error === undefined) await checkKeptState(world, active);
+  if (error !== undefined) return;
+  if (!isUpgrade) world.rolledBackTo(version);
+  await checkKeptState(world, active);
 }
 
 /** Undoes a deploy by `--roll-back`, and starts the previous release. */
@@ -71,6 +73,7 @@ export async function rollBack(world: World): Promise<void> {
   if (error === undefined) {
     deployment.code = { release, upgrade: "at-start" };
     deployment.active = release;
+    world.rolledBackTo(release);
     await checkKeptState(world, release + 1);
   }
   await restart(world);

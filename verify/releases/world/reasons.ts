@@ -112,8 +112,7 @@ export function upgradeObstacle(
   const { active } = deployment;
   const oldest = history.oldest(release);
   if (active < oldest) return "the active release is retired";
-  if (keyedCalls.some(({ version, release: caller }) => Math.min(version, caller) < oldest))
-    return "a stored answer has a retired release";
+  if (keyedCalls.some(({ storedIn }) => storedIn < oldest)) return "a stored answer has a retired release";
   if (reference.charges.size > 0 && hasGap(history, "Charge", active, release))
     return "a waiting job would lose a value";
   if (receipts.awaitsJob && ["Charge", "ChargeResult"].some((record) => hasGap(history, record, active, release)))
@@ -145,7 +144,7 @@ export function rollbackObstacle(
     return "a row has lost a field";
   if ([...reference.charges.values()].some((job) => isStuck("Charge", job))) return "a job has a newer value";
   if (receipts.awaitsJob) return "a finished job waits for its handler";
-  if (keyedCalls.some((call) => call.version > release && isStuck("TipResult", call.answer)))
+  if (keyedCalls.some((call) => call.storedIn > release && isStuck("TipResult", call.answer)))
     return "a stored answer has a newer value";
   return undefined;
 }

@@ -11,13 +11,15 @@ import { type Answer, Reference } from "./reference.ts";
 import type { ServerProcess } from "./server-process.ts";
 import { type Check, Violation } from "./violation.ts";
 
-/** A `Tip` that was applied with an idempotency key. `version` is that of its stored answer. */
+/** A `Tip` that was applied with an idempotency key. `version` is that in which it was answered. */
 export interface KeyedCall {
   readonly key: string;
   readonly args: Fields;
   readonly answer: Answer;
   readonly release: number;
   readonly version: number;
+  /** The version of its stored answer. A rollback lowers it, and no upgrade raises it again. */
+  storedIn: number;
 }
 
 /** A client that watches order 1, and stays open over deploys. */
@@ -68,6 +70,10 @@ export class World {
   /** The release of a caller: often the active one, so that every history gets work done. */
   anyRelease(): number {
     return this.random.oneIn(3) ? this.deployment.active : this.random.wholeBetween(1, this.history.newest);
+  }
+
+  rolledBackTo(release: number): void {
+    for (const call of this.keyedCalls) call.storedIn = Math.min(call.storedIn, release);
   }
 
   async closePage(): Promise<void> {
