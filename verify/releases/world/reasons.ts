@@ -132,7 +132,7 @@ export function upgradeObstacle(
 
 /** Why the store may be unable to return to a release. */
 export function rollbackObstacle(
-  { history, deployment, reference, receipts, keyedCalls }: World,
+  { history, deployment, reference, receipts, keyedCalls, bansChangedIn }: World,
   release: number,
 ): string | undefined {
   const { active } = deployment;
@@ -142,6 +142,8 @@ export function rollbackObstacle(
   if (orders.some((order) => isTooRich(history, "Order", order, release))) return "a row has a newer value";
   if (orders.length > 0 && history.editsBetween("Order", release, active).some(({ kind }) => kind === "remove"))
     return "a row has lost a field";
+  if (bansChangedIn > release && history.editsBetween("Ban", release, active).some(({ kind }) => kind === "copy"))
+    return "down would update the table that a copy has left behind";
   if ([...reference.charges.values()].some((job) => isStuck("Charge", job))) return "a job has a newer value";
   if (receipts.awaitsJob) return "a finished job waits for its handler";
   if (keyedCalls.some((call) => call.storedIn > release && isStuck("TipResult", call.answer)))

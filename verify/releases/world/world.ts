@@ -1,4 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { Random } from "../../shared/random.ts";
 import type { Fields } from "../history/forms.ts";
 import type { History } from "../history/history.ts";
@@ -47,6 +48,8 @@ export class World {
   readonly exports: Fields[][] = [];
   reference: Reference = new Reference();
   page: OpenPage | undefined;
+  /** The version in which a ban was last changed. A rollback lowers it. */
+  bansChangedIn = 1;
   /** Each step gets its own generator, so the timing of one step does not change the choices of the next. */
   random: Random = new Random(0);
   #tickets = 0;
@@ -74,6 +77,7 @@ export class World {
 
   rolledBackTo(release: number): void {
     for (const call of this.keyedCalls) call.storedIn = Math.min(call.storedIn, release);
+    this.bansChangedIn = Math.min(this.bansChangedIn, release);
   }
 
   async closePage(): Promise<void> {
@@ -83,6 +87,8 @@ export class World {
 
   /** Adopts a copy of the reference, because the real service has made the same change. */
   commit(changed: Reference): void {
+    if (!isDeepStrictEqual(changed.rows("bans"), this.reference.rows("bans")))
+      this.bansChangedIn = this.deployment.active;
     this.reference = changed;
     for (const ticket of changed.reminders) this.receipts.expect(ticket, [], changed);
     this.receipts.noteState(changed);
