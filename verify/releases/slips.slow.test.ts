@@ -42,6 +42,7 @@ const bugs: readonly Bug[] = [
   filledBy("copy", "versionChanged"),
   filledBy("backfill", "versionChanged"),
   { name: "a step with a misspelt field or without its return passes", plan: migratedPrice, only: ["fault"] },
+  { name: "a faulty rollback changes a row", plan: migratedPrice, only: ["deploy", "faulty-roll-back"] },
   { name: "a kill in a step changes a row", plan: migratedPrice, only: ["kill-in-step", "place"] },
   {
     name: "a newer caller's retry gets an answer without the replaced value",

@@ -38,7 +38,7 @@ export async function killAndEditUp(world: World, after: "upgrade" | "command"):
   const error = await deployment.start({ ...code, fault: { release, slot: edit.slot, kind: "edited up" } });
   world.log(`kill -9, and start with another up of ${edit.slot} -> ${error?.text}`);
   // Only the replay of an old caller's command needs `up` again.
-  if (error !== undefined && after === "upgrade")
+  if (error !== undefined && !(after === "command" && error.code === "ERR_DIVERGED"))
     throw new Violation("edited conversions", `the store is refused: ${error.text}`);
   if (error === undefined) {
     await asCheck("edited conversions", `with another up of ${edit.slot}`, () => readEverything(world, release));
