@@ -28,7 +28,7 @@ export const gateCommands: readonly Check[] = [
   verify("recovery --seed 2 --seeds 1 --steps 7", recovery),
   verify("protocol", "everything"),
   verify("simulate --seed 1 --seeds 8", simulator),
-  verify("releases --seed 8 --seeds 1 --worlds 1 --steps 60", releases),
+  verify("releases --seed 23 --seeds 1 --worlds 1 --steps 60", releases),
   verify("simulate-etcd --seed 1 --seeds 100", etcdSimulator),
 ];
 
