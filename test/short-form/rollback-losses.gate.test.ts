@@ -217,3 +217,22 @@ test("a row with a new enum value prevents a rollback, which says how to go on",
   const rollBack = await releasesOf(schema, ["[Free]", "[Free, Paid: { fallback: Free }]"]);
   await expect(rollBack({ users: [{ id: 1, plan: "Paid" }] }, {})).rejects.toThrow("repair or delete such rows first");
 });
+
+test("a rollback does not let changed derive a total of the old release from fallbacks", async () => {
+  const tables = "tables:\n  users: { fields: { id: id, euros: int } }\n  totals: { fields: { id: id, cents: int } }";
+  const rollBack = await releasesOf(tables, [
+    "euros: int",
+    "cents: { type: int, fallback: 0, was: null }",
+    ...MIGRATED,
+  ]);
+  const rows = { users: [{ id: 1, cents: 300 }], totals: [{ id: 1, cents: 300 }] };
+  const users = ({ row }: Untyped, { tables }: Untyped) => tables.totals.put({ id: row.id, cents: row.cents });
+  const up = ({ id, euros }: Untyped) => ({ id, cents: euros * 100 });
+  const down = ({ id, cents }: Untyped) => ({ id, euros: cents / 100 });
+  const choosing = (choice: string) =>
+    rollBack(rows, { change: { up, down, changed: { users: choice } } }, { changed: { users } });
+  await expect(choosing("run")).rejects.toThrow(
+    "changed.users does not know the restored euros, and would write totals",
+  );
+  expect(await choosing("skip")).toMatchObject([{ id: 1, euros: 3 }]);
+});

@@ -14,6 +14,8 @@ export class Draft {
   readonly written: Set<StoredTable> = new Set();
   /** Called before each change. It stops the build by throwing. */
   onChange: (() => void) | undefined;
+  /** Likewise, for a rule that all members apply. */
+  checkChange: ((table: StoredTable) => void) | undefined;
   /** Whether one call makes all changes, whose garbage and undo records stay in the heap until it ends. */
   isInOneCall = false;
   readonly #source: Database;
@@ -37,6 +39,7 @@ export class Draft {
 
   changing(table: StoredTable, key: TreeKey): void {
     this.written.add(table);
+    this.checkChange?.(table);
     if (this.onChange === undefined) return;
     if (!this.database.isOnDisk && !this.#emptied.has(table)) {
       const old = table.rows.get(key);

@@ -97,6 +97,7 @@ export class StepRun {
       // The handler `changed` must get the old row as `before`.
       if (table.isFollowed) this.placeOldRow();
       isDeleted = this.#run(this.own, context) === null;
+      if (this.#restoresFields && table.isFollowed) this.#draft.checkChange = this.#refuseOldTables;
       this.#calls.followChanges(context, this.#demandChoice);
       database.rethrowClosed();
     } catch (thrown) {
@@ -104,6 +105,7 @@ export class StepRun {
     } finally {
       this.own = undefined;
       database.guard = undefined;
+      this.#draft.checkChange = undefined;
     }
     counts.rowsRead += 1;
     if (database.changeCount > changeCount || isDeleted) counts.rowsChanged += 1;
@@ -113,12 +115,15 @@ export class StepRun {
     const cause = this.#draft.database.forgetClosed() ?? thrown;
     const start = stepFailureStart(this.#step.name, storedRowName(this.table, text));
     // A release cannot both migrate and convert a table, so a `down` gets this error only for a removed field.
-    const lacksField =
-      cause instanceof ConversionError && this.#stage.to < this.#stage.from && this.addedNames.length > 0;
+    const lacksField = cause instanceof ConversionError && this.#restoresFields;
     const problem = lacksField
       ? `release ${this.#stage.to} needs ${this.addedNames.join(" and ")}: return the row with the removed fields`
       : textOfThrown(cause) + lineOfFault(cause);
     return new Error(start + problem, { cause });
+  }
+
+  get #restoresFields(): boolean {
+    return this.#stage.to < this.#stage.from && this.addedNames.length > 0;
   }
 
   /** The row as the previous release has stored it. */
@@ -222,6 +227,15 @@ export class StepRun {
     const message = { type: this.table.definition.message, row };
     return withoutRemoved(message, removals, "row", { fields: 0, values: this.#stage.to }).row;
   }
+
+  /** Upgrading again would repair what the handler derives from fallbacks, so the comparison could not show it. */
+  readonly #refuseOldTables = ({ definition, isSystem }: StoredTable): void => {
+    if (isSystem || !existsIn(this.#stage.to, definition)) return;
+    const { name } = this.table.definition;
+    const problem = `changed.${name} does not know the restored ${this.addedNames.join(" and ")}, and would write ${definition.name} from fallbacks`;
+    const advice = `build this release again with changed: { ${name}: "skip" }, and let down correct that table if it must`;
+    throw this.#draft.database.failCall(new Error(`${problem}: ${advice}`));
+  };
 
   /** Only the author knows whether a total has counted a row already. */
   readonly #demandChoice = (table: string): void => {
