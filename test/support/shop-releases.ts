@@ -45,7 +45,7 @@ const toCents = {
 };
 const handlers = {
   commands: {
-    Add: ({ id, cents }, { tables }) => tables.items.put(release === 1 ? { id, euros: cents / 100 } : { id, cents, euros: cents / 100 }),
+    Add: ({ id, cents }, { tables, version }) => tables.items.put({ id, ...(release > 1 && { cents }), ...(version < 2 && { euros: cents / 100 }) }),
     Order: (_, { tables, id }) => tables.orders.put({ id }),
     Peek(_, context) {
       try {

@@ -117,7 +117,8 @@ test("a trial leaves no timer, work, id or row behind", async () => {
   await running.submit({ type: "Subscribe", sub: { id: 0, mail: "ann" } });
   await running.server.upgrade({ onlyTry: true });
   await running.server.upgrade();
-  expect([ids.length, ids[3]]).toEqual([4, ids[1]]);
+  // A trial builds twice.
+  expect([ids.length, ids[3], ids[5]]).toEqual([6, ids[1], ids[1]]);
   expect(running.server.serviceStatus()).toMatchObject({ timers: 1, work: [{ waiting: 1 }] });
   expect(await running.counts()).toMatchObject({ plans: 1, invoices: 1 });
 });
