@@ -209,7 +209,8 @@ class Loop {
     });
     const { args, inspect } = this.#options;
     if (program === undefined) child.kill("SIGKILL");
-    else this.#tell(id, { type: "load", program, args, token: this.#token, inspect });
+    else
+      this.#tell(id, { type: "load", program, args, token: this.#token, inspect, onlyReplays: programId === "stored" });
   }
 
   #hear(process: number, news: ServerNotice): void {

@@ -16,6 +16,7 @@ export interface LoadRequest {
   /** The operator's token for the admin endpoint. */
   readonly token: string;
   readonly inspect: boolean;
+  readonly onlyReplays: boolean;
 }
 
 /** What such a process answers. */

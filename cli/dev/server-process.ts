@@ -39,6 +39,7 @@ await run(await nextRequest("load"));
 async function run(order: LoadRequest): Promise<void> {
   const { program, args } = order;
   development.current = {
+    onlyReplays: order.onlyReplays,
     prepare: (options, settings) => prepare(order, options, settings),
     serves({ server, httpAddress, adminAddress }) {
       stage = "serving";
@@ -68,8 +69,8 @@ async function prepare(order: LoadRequest, program: ProgramOptions, settings: Se
     const start = await nextRequest("start");
     if (start.purpose !== "serve") {
       await useNoAddress(settings, start.purpose === "replayButLast");
-      // A replay runs the code of an earlier save, which must not take jobs.
-      return { ...options, jobs: undefined };
+      // A replay runs the code of an earlier save, which must not take jobs or requests.
+      return { ...options, jobs: undefined, routes: undefined };
     }
     const preparation = await prepareStore(order.program, service, start.acceptsLoss);
     tell(preparation);

@@ -9,6 +9,8 @@ export interface Development {
    * development store.
    */
   prepare(options: ProgramOptions, settings: Settings): Promise<ProgramOptions>;
+  /** Whether the program is that of an earlier save, which only replays its log. Nobody can correct its options. */
+  readonly onlyReplays?: boolean;
   serves(service: RunningService): void;
 }
 

@@ -14,13 +14,14 @@ describeWithReleasedSources(release050, "a store that a kill of hawser dev 0.5.0
     project.install(sources());
     // The sources of a release have no compiled types.
     rmSync(project.path("tsconfig.json"));
-    // A stored program cannot replay if it has an option that is gone, as UPGRADING.md says.
-    project.edit("src/server.ts", 'defaults: { adminLocalOnly: "true" },', "");
     const dev = project.dev();
     await dev.prints(READY);
     await project.call("commands/Add", { item: "plums", count: 7 });
     await dev.end();
     project.install(root);
+    // The steps of UPGRADING.md. The stored program still has what they remove.
+    project.edit("src/server.ts", 'defaults: { adminLocalOnly: "true" },', "");
+    project.edit("src/app.ts", '"GET /apples"', '"public GET /apples"');
     return project;
   }
 
