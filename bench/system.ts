@@ -5,7 +5,7 @@ import { chosen, readOptions } from "./options.ts";
 import { progress, report } from "./report.ts";
 import { KEPT, type MigrationMeasurements, type RetainedMeasurements } from "./show/system.ts";
 
-const MIGRATIONS = ["migration", "migration on disk"] as const;
+const MIGRATIONS = ["new field", "new key", "new field on disk", "new key on disk"] as const;
 const parts = [...KEPT, ...MIGRATIONS] as const;
 const options = readOptions({
   items: "other numbers than 100000 system rows, and 1000000 rows in a migration",

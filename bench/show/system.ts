@@ -18,7 +18,7 @@ export interface RetainedMeasurements {
 }
 
 export interface MigrationMeasurements {
-  readonly change: "no change" | "upgrade";
+  readonly change: "no change" | "new field" | "new key";
   readonly storage: "memory" | "disk";
   readonly rows: number;
   readonly cpuSeconds: number;
@@ -28,10 +28,10 @@ export interface MigrationMeasurements {
 
 export const system: Show<SystemMeasurements> = {
   result({ kept, migrations }) {
-    const last = migrations.find(({ change }) => change === "upgrade");
+    const last = migrations.find(({ change }) => change === "new field");
     if (last === undefined)
       return `a system row takes at most ${count(Math.max(...kept.map((one) => one.heapBytes)))} bytes`;
-    return `a start that gives ${count(last.rows)} rows a new key takes ${tenths(last.cpuSeconds)} s of processor time`;
+    return `a start that gives ${count(last.rows)} rows a new field takes ${tenths(last.cpuSeconds)} s of processor time`;
   },
   details: ({ kept, migrations }) =>
     [

@@ -2,7 +2,7 @@ import type { StateMachine } from "hawser/server";
 import { type Migrations, service } from "hawser/service";
 import { definition, type Types } from "./generated/service.ts";
 
-/** A service whose timers always throw, and whose jobs have one attempt. Version 2 gives the members another key. */
+/** A service whose timers always throw, and whose jobs have one attempt. Version 2 gives the members another key, and the fees a field. */
 export function club(version: 1 | 2 = 2): StateMachine {
   return service(
     definition,
@@ -13,6 +13,8 @@ export function club(version: 1 | 2 = 2): StateMachine {
             // The addresses sort differently from the ids, as real ones do.
             const mail = `member-${(id * 7_919) % 1_000_003}-${id}@example.com`;
             if (kind === "Member") tables.byNumber.put({ id, mail, name: `Member ${id}` });
+            else if (kind === "Fee")
+              tables.fees.put({ id, member: (id * 7_919) % 50_021, cents: 500, note: "monthly" });
             else if (kind === "QueuedJob") work.inOrder("letters", { type: "Mail", to: mail });
             else if (kind === "Job") work.add({ type: "Mail", to: mail });
             else if (kind === "Timer") timers.reminder.set(id, 0);
@@ -34,5 +36,10 @@ export function club(version: 1 | 2 = 2): StateMachine {
 }
 
 const migrations: Migrations<Types> = {
-  2: { up: { byNumber: (member, { tables }) => tables.byMail.put(member) } },
+  2: {
+    up: {
+      byNumber: (member, { tables }) => tables.byMail.put(member),
+      fees: (fee, { tables }) => tables.fees.put({ ...fee, currency: "EUR" }),
+    },
+  },
 };

@@ -4,7 +4,7 @@ doc: The members of a club, for the benchmark of system tables.
 
 versions:
   1: { status: draft, packing: byte, doc: "Members have numbers." }
-  2: { status: draft, packing: byte, doc: "Their addresses are their keys." }
+  2: { status: draft, packing: byte, doc: "Their addresses are their keys, and fees have a currency." }
 
 frame: { version: u8, tag: u8, maxSize: 1MiB }
 
@@ -12,6 +12,9 @@ types:
   Id: { type: u53, example: 1, doc: "A number." }
   Name: { type: string<u8>, example: member-1, doc: "A name." }
   Member: { doc: "One person.", struct: { id: Id, mail: Name, name: Name } }
+  Fee:
+    doc: A payment of a member.
+    struct: { id: Id, member: Id, cents: Id, note: Name, currency: { type: Name?, since: 2 } }
 
   Kind:
     doc: What to add.
@@ -22,10 +25,12 @@ types:
       Job: { tag: 3, doc: "Jobs in no line." }
       Timer: { tag: 4, doc: "Timers." }
       Schedule: { tag: 5, doc: "Timers that repeat by cron." }
+      Fee: { tag: 6, doc: "Rows with an index." }
 
 tables:
   byNumber: { tag: 1, row: Member, key: [id], removed: 2 }
   byMail: { tag: 2, row: Member, key: [mail], since: 2 }
+  fees: { tag: 3, row: Fee, key: [id], indexes: { byMember: [member] } }
 
 timers:
   reminder: Id

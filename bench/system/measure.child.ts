@@ -23,7 +23,7 @@ const KINDS = {
 
 const [part = "", itemsText] = process.argv.slice(2);
 const items = Number(itemsText);
-const stateStorage = part === "migration on disk" ? "disk" : "memory";
+const stateStorage = part.endsWith("on disk") ? "disk" : "memory";
 const directory = mkdtempSync(join(tmpdir(), "hawser-bench-"));
 const transport = createMemoryTransport();
 const address = "memory://club";
@@ -62,10 +62,11 @@ async function keep(what: keyof typeof KINDS): Promise<RetainedMeasurements> {
 /** Deploys version 2 as an operator does. */
 async function migrate(): Promise<readonly MigrationMeasurements[]> {
   const old = await start(1);
-  await add("Member", () => true);
+  const change = part.startsWith("new key") ? "new key" : "new field";
+  await add(change === "new key" ? "Member" : "Fee", () => true);
   await old.snapshot();
   await old.stop();
-  return [await startOf("no change", 1), await startOf("upgrade", 2)];
+  return [await startOf("no change", 1), await startOf(change, 2)];
 }
 
 async function startOf(change: MigrationMeasurements["change"], version: 1 | 2): Promise<MigrationMeasurements> {
