@@ -61,6 +61,8 @@ test("a refusal counts all rows that lose a value, whether versionChanged or the
   };
   const { machine, run } = await begin(second, own, { inForce: 2, twin: false });
   await run(fill(1_500, "new"));
-  await expect(machine.upgrade(1)).rejects.toThrow(/upgrading again.* the row \[ 0 \] of counts .*and 1497 more/);
+  await expect(machine.upgrade(1)).rejects.toThrow(
+    /upgrading again.* the row \[ 0 \] of counts .*in all, 1500 changed/,
+  );
   await machine.upgrade(1, { acceptLoss: true });
 });
