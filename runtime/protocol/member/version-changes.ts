@@ -268,6 +268,9 @@ export class VersionChanges {
       throw new InvalidArgumentError(
         "the service has moved, and its final backup must not change: upgrade the new store",
       );
+    // The record would begin a rollback that nothing has checked.
+    if (change.mode === "Undo" && this.#modeOf(to) !== "Undo")
+      throw new UnavailableError("the stalled migration has gone on meanwhile, so it is not cancelled: try again");
     if (record !== undefined) this.#completion = undefined;
     const migrator = this.#migratorFor(to);
     const needsKeeping = record !== undefined && replicated.service.version !== keptVersion;

@@ -213,6 +213,13 @@ const bugs: readonly Mutation[] = [
     mutated: "return false;",
   },
   {
+    name: "undo-after-stall",
+    doc: "a leader cancels a migration that has gone on since it saw the stall",
+    file: "member/version-changes.ts",
+    original: 'if (change.mode === "Undo" && this.#modeOf(to) !== "Undo")',
+    mutated: "if (false)",
+  },
+  {
     name: "restart-opens-tables",
     doc: "a member that starts during a migration has no closed tables",
     file: "../service/system/row-rewrite.ts",
