@@ -190,7 +190,7 @@ test("a rollback does not call a handler in changed that the migration skips", a
 });
 
 test("a rollback says that upgrading again would repeat a step's jobs, unless they have keys", async () => {
-  const schema = "tables:\n  users: { fields: { id: id } }\njobs: { Greet: { args: { id: id } } }";
+  const schema = "tables:\n  users: { fields: { id: id, n: int? } }\njobs: { Greet: { args: { id: id } } }";
   const rollBack = await releasesOf(schema, MIGRATED);
   const greet = (keyOf: (id: number) => string | undefined, options = {}) => {
     const up = ({ id }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Greet", id }, { key: keyOf(id) });
@@ -199,6 +199,13 @@ test("a rollback says that upgrading again would repeat a step's jobs, unless th
   await expect(greet(() => undefined)).rejects.toThrow("would add its jobs a second time, 2 in all");
   expect(await greet(() => undefined, { acceptLoss: true })).toHaveLength(2);
   expect(await greet((id) => `greet-${id}`)).toHaveLength(2);
+
+  // The jobs of a feed of changes are no repetition.
+  const users = ({ row }: Untyped, { jobs }: Untyped) => void jobs.add({ type: "Greet", id: row.id });
+  const adding = (step: number) => (row: Untyped) => ({ ...row, n: (row.n ?? 0) + step });
+  const change = { up: adding(1), down: adding(-1), changed: { users: "run" } };
+  const others = { jobs: { Greet: {} }, changed: { users } };
+  expect(await rollBack({ users: [{ id: 1, n: 1 }] }, { change }, others)).toEqual([{ id: 1, n: 0 }]);
 });
 
 test("a refusal counts the rows that would get other keys on both sides, and first advises a down", async () => {

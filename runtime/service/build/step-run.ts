@@ -34,6 +34,8 @@ export class StepRun {
   /** The new fields of the table's rows, at the top or within. */
   readonly addedNames: readonly string[];
   own: OwnRow | undefined;
+  /** Without the jobs of `changed`, each of which reports a true change. */
+  keylessJobCount = 0;
   readonly #draft: Draft;
   readonly #calls: Transactions;
   readonly #stage: Stage;
@@ -96,7 +98,9 @@ export class StepRun {
       this.own = { key, text, stored, isInTable: !rebuilds, isGiven: false };
       // The handler `changed` must get the old row as `before`.
       if (table.isFollowed) this.placeOldRow();
+      const { keylessJobCount } = this.#calls.actions;
       isDeleted = this.#run(this.own, context) === null;
+      this.keylessJobCount += this.#calls.actions.keylessJobCount - keylessJobCount;
       if (this.#restoresFields && table.isFollowed) this.#draft.checkChange = this.#refuseOldTables;
       this.#calls.followChanges(context, this.#demandChoice);
       database.rethrowClosed();

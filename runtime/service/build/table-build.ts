@@ -27,6 +27,8 @@ export class TableBuild {
   readonly draft: Draft;
   readonly steps: MigrationStep[] = [];
   doneRows = 0;
+  /** How many jobs without a key of their own the steps have added. */
+  keylessJobCount = 0;
   readonly #code: ServiceCode;
   readonly #calls: Transactions;
   readonly #from: number;
@@ -54,10 +56,6 @@ export class TableBuild {
     const steps = this.#stages.flatMap(({ steps }) => steps.filter(({ rebuilds }) => rebuilds));
     const hasStep = ({ definition }: StoredTable) => steps.some(({ table }) => table === definition);
     return this.draft.database.stored.filter((table) => hasStep(table) || this.#mustRewrite(table));
-  }
-
-  get keylessJobCount(): number {
-    return this.#calls.actions.keylessJobCount;
   }
 
   /** About how many rows the build will visit. */
@@ -155,6 +153,7 @@ export class TableBuild {
         throw this.#explained(stage, run.own === undefined ? error : run.failure(run.own.text, error));
       }
       this.#inProgress = undefined;
+      this.keylessJobCount += run.keylessJobCount;
     }
   }
 
