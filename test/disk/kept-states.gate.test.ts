@@ -270,14 +270,22 @@ describe.each(["memory", "disk"] as const)("with the state in %s", (stateStorage
 });
 
 test("a state on disk shares its files, becomes a backup file, and shows its damage", async () => {
-  const directory = newDirectory();
-  const served = await start(lmdbEngine({ directory }), { stateStorage: "disk", stateMachine: secondCode(1) });
+  const filesIn = (place: string) =>
+    readdirSync(place, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".sst"));
+  let isShared = false;
+  // After the upgrade the store may compact its files at any time, which leaves the old ones to the kept state alone.
+  const onReport = (report: ServerReport) => {
+    if (report.type !== "stateKept") return;
+    isShared = filesIn(report.place).some((name) => statSync(join(report.place, name)).nlink > 1);
+  };
+  const options = { stateStorage: "disk", stateMachine: secondCode(1), onReport } as const;
+  const served = await start(lmdbEngine({ directory: newDirectory() }), options);
   await served.server.upgrade({ version: 1 });
   await add(served, 1, "ann@example");
   await served.server.upgrade();
   const place = keptBy(served).at(-1)?.place ?? "";
-  const files = readdirSync(place, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".sst"));
-  expect(files.some((name) => statSync(join(place, name)).nlink > 1)).toBe(true);
+  const files = filesIn(place);
+  expect(isShared).toBe(true);
 
   const { at, restore } = operator();
   expect(await runHawser(["backup", "--kept", place, "--out", at("file")])).toMatchObject({ exitCode: 0 });
