@@ -1,8 +1,10 @@
 /** No start, new leader or single step reads more because the state is larger. */
+
 import { connect } from "hawser/client";
 import { expect, test } from "vitest";
 import { build, count, mail, schemaOf } from "../support/club.ts";
 import { CountedClub, type RunningClub } from "../support/counted-club.ts";
+import { serveOlderVersions } from "../support/older-versions.ts";
 import { until } from "../support/until.ts";
 
 const options = { stateStorage: "disk", limits: { rowsRewrittenPerEntryMax: 200 } } as const;
@@ -38,7 +40,7 @@ async function readsOfReleases(since: number, size: number): Promise<Record<stri
   await restart("a start with the same code", second);
   const mails = Array.from({ length: size }, (_, id) => `m${id}`);
   await running.run(({ tables }) => mails.map((mail, id) => tables.people.put({ id, mail })));
-  await change("a refused rollback", 1, new RegExp(`of counts.*and ${size - 3} more.*of people.*and ${size - 3} more`));
+  await change("a refused rollback", 1, new RegExp(`of counts.*${size} changed.*of people.*${size} lost`));
   await running.run(({ tables }) => mails.map((mail) => tables.people.delete(mail)));
   await change("a rollback", 1, /passed/, true);
   await running.stop();
@@ -127,6 +129,8 @@ test.for([
   ["removes a field", "owed: N", "owed: { type: N, removed: 2, default: 0 }", true],
   ["makes an index unique", "unique: true", "unique: true, since: 2", true],
 ] as const)("a dry run reads the rows only if they may not fit: a release that %s", async ([, from, to, reads]) => {
+  // A new unique index would be checked at the start.
+  serveOlderVersions();
   const club = new CountedClub(options);
   const first = await club.start(await build(schemaOf(1)));
   await fill(first, 1_000);
