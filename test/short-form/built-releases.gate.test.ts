@@ -131,14 +131,14 @@ commands: { Ban: {}, Buy: { returns: { isSold: boolean } } }
 });
 
 test("a conversion's clock is the time of the upgrade or of the call, in a replay too", async () => {
-  const converted = "cents: { type: int, from: euros, via: stamp }";
+  const converted = "cents: { type: int, from: euros, via: addTime }";
   const schema = `service: shop
 tables: { items: { fields: { id: id, euros: int } } }
 commands: { Add: { args: { id: id, euros: int } } }
 `;
   const { second } = await twoReleases(schema, "euros: int", converted, "euros: int", converted);
   const Add = ({ id, cents }: Untyped, { tables }: Untyped) => void tables.items.put({ id, cents });
-  const conversions = { stamp: { up: (euros: number) => Date.now() + euros, down: null } };
+  const conversions = { addTime: { up: (euros: number) => Date.now() + euros, down: null } };
   const nowUnixMs = Date.UTC(2150, 0);
   // The twin of this machine applies each entry again, and must get the same rows.
   const options = { version: 1, rows: { items: [{ id: 1, euros: 5 }] }, nowUnixMs };

@@ -1,3 +1,4 @@
+import { rmSync } from "node:fs";
 import { type Server, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { testService } from "hawser/testing";
@@ -115,6 +116,35 @@ test("once a removal is active, a write refuses the field, which old rows and ca
   await beginUpgrade(machine, 2);
   await announce();
   expect([...outcomes]).toEqual(["RowOfParcels.row.note", "RowOfParcels.row.coupon", "Notify.note"]);
+});
+
+test("that also holds for a field that 0.3.0 has removed, whose history has no word for its absence", async () => {
+  const project = await Project.released(schema);
+  await project.edit("id: id, note: string?", "id: id").release();
+  const history = project.read("schema.history.yaml");
+  expect(history).toContain("elsewhere: absent, ");
+  project.write(history.replace("elsewhere: absent, ", ""), "schema.history.yaml");
+  rmSync(project.path("schema.lock.json"));
+  const build = await project.build();
+  const handlers = handlersWith(({ note }, { tables }) => tables.parcels.patch(1, { place, note }));
+  const make = () => build.service(handlers, { upgrade: "manual" }) as Untyped;
+  const machine: Untyped = await testService(make, { version: 1, rows: { parcels: [{ id: 1, note: "a" }] } });
+  await beginUpgrade(machine, 2);
+  const session = await machine.session();
+  await expect(session.submit({ type: "Announce", note: "b" })).rejects.toThrow("row.note is not a field");
+  await session.submit({ type: "Announce" });
+  expect(machine.tables.parcels.get(1)).toEqual({ id: 1, place });
+});
+
+test("the name of a removed claim does not excuse a property", async () => {
+  const project = await Project.released(`${schema}caller: { id: id, coupon: string? }\n`);
+  await project.edit("id: id, coupon: string? }", "id: id }").release();
+  const build = await project.build();
+  const handlers = handlersWith((args, { tables }) => tables.parcels.insert({ ...args, id: 1 }));
+  const make = () => build.service({ ...handlers, allow: { Announce: () => true, Notify: () => true } }) as Untyped;
+  const machine: Untyped = await testService(make);
+  const session = await machine.session({ user: "ann", claims: { id: 1 } });
+  await expect(session.submit({ type: "Announce", coupon: "FREE" })).rejects.toThrow("row.coupon is not a field");
 });
 
 test("an entry of format 5 replays without the property, and a new command is refused as a bug", async () => {

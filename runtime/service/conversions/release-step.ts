@@ -3,7 +3,7 @@
 import type { JsonRecordShape, JsonShape } from "../../wire/json/shapes.ts";
 import { isRecord } from "../../wire/values.ts";
 import type { Message, ServiceFamily } from "../definition.ts";
-import { areRemovalsInForce } from "../messages/removed-fields.ts";
+import { removedUpTo } from "../messages/removed-fields.ts";
 import type { FormerDraft } from "../old-formats/former-draft.ts";
 import { FieldConverter, type Fields } from "./field-converter.ts";
 import type { ConversionFunctions } from "./functions.ts";
@@ -153,7 +153,7 @@ class StepBuilder {
     // A job drops it at once, because the leader gives it to a newer worker only if that changes nothing.
     if (family === "row" || (family !== "work" && isKnown && dropped !== undefined)) {
       return (_, copy) => {
-        if (areRemovalsInForce(since)) copy[field] = undefined;
+        if (since <= removedUpTo()) copy[field] = undefined;
       };
     }
     return (given, copy) => {

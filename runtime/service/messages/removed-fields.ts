@@ -5,7 +5,6 @@
 import { hasFormerRules } from "../../wire/stored-rules.ts";
 
 export interface RemovalScope {
-  /** The last release whose removed fields are gone for the running call. */
   readonly removedUpTo: number;
 }
 
@@ -16,7 +15,7 @@ export function setRemovalScope(running: RemovalScope | undefined): void {
   scope = running;
 }
 
-/** For generated code. Whether the fields that this release has removed are gone for the running call. */
-export function areRemovalsInForce(release: number): boolean {
-  return scope !== undefined && release <= scope.removedUpTo && !hasFormerRules();
+/** For generated code. The last release whose removed fields are gone for the running call, or 0. */
+export function removedUpTo(): number {
+  return scope === undefined || hasFormerRules() ? 0 : scope.removedUpTo;
 }

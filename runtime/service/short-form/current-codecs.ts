@@ -1,8 +1,10 @@
 /** Wraps the generated codecs of a short-form service, so that handlers use only the shape of the newest release. */
+
 import { withoutRemoved, withRemovedFields } from "../../wire/json/converted-values.ts";
 import { ConvertingCodec, type PlainCodec } from "../conversions/converting-codec.ts";
 import type { ConversionFunctions } from "../conversions/functions.ts";
 import type { FamilyCodec, ServiceDefinition, ServiceFamily } from "../definition.ts";
+import { removedUpTo } from "../messages/removed-fields.ts";
 import { withSubstitutes } from "../messages/service-messages.ts";
 import type { FormerDraft } from "../old-formats/former-draft.ts";
 import { nonFiniteCodecs } from "./old-formats/non-finite-codecs.ts";
@@ -53,12 +55,15 @@ function plainCodec(
       ? { ...decoded, message: withValuesOf(decoded.message, newest) }
       : decoded;
   if (Object.keys(removals.fields).length === 0) return { ...codec, withValuesOf, shown };
+  // Handlers spread these into their writes.
+  const isSpread = showsNewValues || family === "row";
   return {
     encode: (message, version) =>
-      codec.encode(version === newest ? message : withRemovedFields(message, removals, family), version),
+      codec.encode(version === newest ? message : withRemovedFields(message, removals, family, version), version),
     decode(frame) {
       const { version, message } = codec.decode(frame);
-      return { version, message: withoutRemoved(message, removals, family, { fields: version, values: 0 }) };
+      const fields = isSpread ? Math.max(version, removedUpTo()) : version;
+      return { version, message: withoutRemoved(message, removals, family, { fields, values: 0 }) };
     },
     withValuesOf,
     shown,

@@ -25,12 +25,15 @@ export class Transactions implements Transactor {
   readonly runner: HandlerRunner;
   readonly actions: ServiceActions;
   readonly system: SystemRules;
+  /** Whether a release may have removed fields. */
+  readonly hasRemovals: boolean;
   schemaVersion = 1;
   #context: ApplyContext | undefined;
 
   constructor(code: ServiceCode, database: Database) {
     this.code = code;
     this.database = database;
+    this.hasRemovals = (code.definition.conversions ?? code.definition.removals) !== undefined;
     database.cursorCiphers = code.cursorCiphers;
     this.runner = new HandlerRunner(code.functions, database, code.version);
     this.system = new SystemRules(this, database.system);
@@ -83,7 +86,7 @@ export class Transactions implements Transactor {
     this.runner.causing = undefined;
     this.runner.applying = context;
     this.database.begin(context, schemaVersion);
-    if (this.code.definition.conversions !== undefined) setRemovalScope(this);
+    if (this.hasRemovals) setRemovalScope(this);
   }
 
   /** `check` gets the table of each row that the transaction itself has changed, before its handler is called. */
@@ -125,7 +128,7 @@ export class Transactions implements Transactor {
    * before this transaction began.
    */
   end(isKept: boolean): void {
-    if (this.code.definition.conversions !== undefined) setRemovalScope(undefined);
+    if (this.hasRemovals) setRemovalScope(undefined);
     this.runner.applying = undefined;
     const { context } = this;
     this.#context = undefined;

@@ -61,11 +61,17 @@ export function withoutRemoved<Message>(
   return converted(message, shapes, family, { value, record });
 }
 
-/** Adds the removed fields that a message lacks, which the encoder of an older version needs. */
-export function withRemovedFields<Message>(message: Message, { shapes, fields }: Removals, family: string): Message {
+/** Adds the fields that were removed after `version` and that a message lacks, which the encoder of that version needs. */
+export function withRemovedFields<Message>(
+  message: Message,
+  { shapes, fields }: Removals,
+  family: string,
+  version: number,
+): Message {
   const record = (all: object, type: string) => {
     const copy: Record<string, unknown> = { ...all };
-    for (const [name, { value }] of Object.entries(fields[type] ?? {})) copy[name] ??= value;
+    for (const [name, { since, value }] of Object.entries(fields[type] ?? {}))
+      if (version < since) copy[name] ??= value;
     return copy;
   };
   return converted(message, shapes, family, { record });

@@ -31,16 +31,15 @@ function isRemoved({ removed, isAbsentElsewhere, isIgnorable }: Part, { shortFor
 
 /**
  * Handlers spread calls and rows, which have properties that the author cannot or need not take out: the `type` of a message, and
- * the fields of a release's old rows and callers until that release is active. Those that 0.3.0 has removed never go.
+ * the fields of a release's old rows and callers until that release is active.
  */
 function lossTest(model: Model, document: SchemaDocument): readonly string[] {
   const messages = callsOf(model).flatMap(({ ask, answers, refusals }) => [ask, ...answers, ...refusals]);
   const removed = recordsOf(model.all)
     .flatMap(({ step }) => propertiesOf(step))
     .filter((part) => isRemoved(part, document));
-  const releaseOf = (part: Part) => (part.isAbsentElsewhere ? (part.removed as number) : Number.POSITIVE_INFINITY);
   const releases = [...Map.groupBy(removed, ({ name }) => name)].map(
-    ([name, parts]) => `["${name}", ${Math.max(...parts.map(releaseOf))}]`,
+    ([name, parts]) => `["${name}", ${Math.max(...parts.map((part) => part.removed as number))}]`,
   );
   return [
     `const messageNames = new Set<unknown>(${JSON.stringify([...new Set(messages.map(({ name }) => name))])});`,
@@ -50,7 +49,7 @@ function lossTest(model: Model, document: SchemaDocument): readonly string[] {
     "  const value: unknown = Object.hasOwn(record as object, key) ? (record as Fields)[key] : undefined;",
     '  if (value === undefined || (key === "type" && messageNames.has(value))) return false;',
     "  const release = removedIn.get(key);",
-    "  return release === undefined || (release <= version && hawser.areRemovalsInForce(release));",
+    "  return release === undefined || release <= Math.min(version, hawser.removedUpTo());",
     "}",
     "",
     "type Fields = { readonly [key: string]: unknown };",
