@@ -1,11 +1,12 @@
 /** The part of `hawser restore` that reads the archive of a continuous backup. */
 
 import { Archive } from "../../runtime/server/archive/archive.ts";
-import type { OwnerRecord } from "../../runtime/server/archive/history/ownership.ts";
+import { type ArchiveView, mayRestoreItself, UNNAMED } from "../../runtime/server/archive/history/ownership.ts";
 import { ArchiveEndsError } from "../../runtime/server/archive/history/refusals.ts";
 import { ownerProblem } from "../../runtime/server/archive/owner-refusals.ts";
+import { readView } from "../../runtime/server/archive/read-tree.ts";
 import { restoreState } from "../../runtime/server/archive/restore-run.ts";
-import { type TakeOver, takingOver } from "../../runtime/server/archive/take-over.ts";
+import { takingOver } from "../../runtime/server/archive/take-over.ts";
 import { type StateChoice, wantedBy } from "../../runtime/server/archive/wanted-state.ts";
 import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
@@ -40,8 +41,9 @@ export async function restoreArchive(
     if (choices["take-over"] && target === undefined) throw new CommandError("--take-over needs a store to fill");
     if (choices.list) return await withBytesRead(() => listArchive(archive, output));
     if (choices.verify) return await verifyArchive(archive, output);
-    const record = await archive.ownerRecord();
-    const takeOver = choices["take-over"] ? takeOverOf(archive, record, choices) : undefined;
+    const view = choices["take-over"] ? await readView(archive) : undefined;
+    const deployment = view && newOwnerOf(view, choices);
+    const takeOver = view && deployment !== undefined ? takingOver(archive, view.record, deployment) : undefined;
     const reached = await withBytesRead(() =>
       restoreState(archive, wanted, target && { ...target, takeOver }, output.print),
     );
@@ -63,12 +65,8 @@ export async function restoreArchive(
       );
     else
       output.print(`The store has ${state}. Start the servers now, with the code of that time; all sessions then end.`);
-    if (target !== undefined && record.number > 0)
-      output.print(
-        takeOver === undefined
-          ? IS_FORK
-          : `It has taken over the archive for BACKUP_OWNER=${record.owner?.deployment}. ${IS_OWNER}`,
-      );
+    if (target !== undefined)
+      output.print(takeOver ? `It has taken over the archive for BACKUP_OWNER=${deployment}. ${IS_OWNER}` : IS_FORK);
     return 0;
   } catch (error) {
     if (!(error instanceof ArchiveEndsError) || (wanted.atUnixMs ?? 0) <= Date.now()) throw error;
@@ -78,13 +76,16 @@ export async function restoreArchive(
   }
 }
 
-/** Without a recorded name there is nothing to take over. Only a server can record a name, or change it. */
-function takeOverOf(archive: Archive, record: OwnerRecord, choices: Choices): TakeOver | undefined {
-  const recorded = record.owner?.deployment;
-  if (recorded === undefined) return undefined;
+/** The deployment that a takeover records; `undefined` if nothing is there to take over. Only a server changes a real name. */
+function newOwnerOf({ record, tree }: ArchiveView, choices: Choices): string | undefined {
+  if (tree.nodes.length === 0) return undefined;
+  const recorded = record.owner?.deployment ?? UNNAMED;
   const given = process.env["BACKUP_OWNER"]?.trim() || undefined;
   // A start script also runs in each copy of its deployment, so it must prove its name, as `AUTO_RESTORE` does.
-  if (given === recorded || (given === undefined && !choices["if-empty"])) return takingOver(archive, record, recorded);
+  if (choices["if-empty"] && given === undefined)
+    throw new CommandError("--if-empty with --take-over needs BACKUP_OWNER, with the name that the server has");
+  if (given === undefined) return recorded;
+  if (mayRestoreItself(record, given) || (recorded === UNNAMED && !choices["if-empty"])) return given;
   throw new CommandError(
     `${ownerProblem(record, given)}: restore without --take-over, and the start says how to take over`,
   );

@@ -200,7 +200,7 @@ async function restoreFile(
 async function backupAt(path: string) {
   const { isMemberSource } = await import("../../runtime/engine/inspection/index.ts");
   if (await isMemberSource(path)) {
-    const { memberBackup } = await import("./member-backup.ts");
+    const { memberBackup } = await import("../../runtime/server/backup/member-backup.ts");
     return { content: () => memberBackup(path), totalBytes: undefined, isPipe: false };
   }
   const { isKeptCheckpoint, keptBackup } = await import("../../runtime/server/backup/kept-checkpoint.ts");

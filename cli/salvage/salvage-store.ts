@@ -11,10 +11,10 @@ import {
 } from "../../runtime/engine/inspection/index.ts";
 import type { LogSource } from "../../runtime/engine/inspection/log-source.ts";
 import { backupFrames, verifyBackup } from "../../runtime/server/backup/backup-file.ts";
+import { timeOfSnapshot } from "../../runtime/server/backup/member-backup.ts";
 import type { Loss } from "../../runtime/server/backup/salvage/losses.ts";
 import { SalvagedSnapshot } from "../../runtime/server/backup/salvage/salvaged-snapshot.ts";
 import { intoPlace, type Write } from "../backup/destination.ts";
-import { timeOfSnapshot } from "../backup/member-backup.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { describeBackup } from "../describe.ts";
 import { withByteProgress } from "../progress.ts";

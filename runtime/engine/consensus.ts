@@ -119,8 +119,13 @@ export interface ConsensusEngine {
   readonly electionTimeoutMs?: number | undefined;
   /** @internal Whether no other member can share this log, even if the option `members` names other servers. */
   readonly isSingleMember?: boolean | undefined;
-  /** @internal Distinguishes a copy of the store from the original. */
-  readonly home?: StoreHome | undefined;
+  /** @internal The directory of a store on this machine. */
+  readonly directory?: string | undefined;
+  /**
+   * Whether a leader has shown activity since this member's start. Only an engine that honours `Application.mayLead` has
+   * this property, because the server concludes that the cluster serves.
+   */
+  readonly hasHeardLeader?: boolean | undefined;
   /** @internal Where a service can keep its rows and keys on disk. */
   readonly stateHome?: StateHome | undefined;
   /**
@@ -195,20 +200,6 @@ export interface SharedCheckpoints {
   damaged(problem: string, foundBy: "check" | "read"): void;
 }
 
-/** @internal The location in which a store was last served. A store that is found in another location is a copy. */
-export interface StoreHome {
-  /** The directory of a store on this machine. */
-  readonly directory?: string;
-  /** Whether the store was a copy at the start, and this member has not called `adoptLocation` since. */
-  readonly wasCopy: boolean;
-  /** Checks again whether the store is a copy, because another member may have called `adoptLocation`. */
-  isCopy(): Promise<boolean>;
-  /** Records the current location as the store's home, so that it no longer counts as a copy. */
-  adoptLocation(): Promise<void>;
-  /** Makes the next start treat a store on this machine as a copy. */
-  markAsCopy?(): void;
-}
-
 /** Lets followers, which cannot write to the log, tell the leader something. Notes may be lost or old. */
 export interface MemberNotes {
   /** Replaces this member's note. It works from the first call of the application until `stop`. */
@@ -249,10 +240,10 @@ export interface Application {
    */
   readonly firstPayload?: Uint8Array | undefined;
   /**
-   * @internal Whether the application checks the engine's `home`, and calls `adoptLocation` for a copy. Otherwise copies are
-   * not detected.
+   * If given, the server does not act as a leader until this promise has resolved, so a member of a cluster should not claim the
+   * leadership before. `start` must not wait for it. It never rejects.
    */
-  readonly watchesHome?: boolean | undefined;
+  readonly mayLead?: Promise<void> | undefined;
   /** @internal The server's option. With it, a snapshot may replace one of the same entry, as after a conversion. */
   readonly stateStorage?: "memory" | "disk" | undefined;
   /** Called when another process already runs under this member's name, and again when it no longer does. */

@@ -13,7 +13,6 @@ import {
   type Leadership,
   type LogPosition,
   NotLeaderError,
-  type StoreHome,
   UnavailableError,
 } from "./consensus.ts";
 import { checkSnapshot, payloadProblem } from "./engine-arguments.ts";
@@ -22,11 +21,6 @@ import { keptFiles } from "./kept-files.ts";
 import { limits } from "./limits.ts";
 import { type LogStore, type StoreListener, StoreWriteError } from "./log-store.ts";
 import { SnapshotReserve } from "./snapshot-reserve.ts";
-
-/** The `StoreHome` of a store that only one process uses. `check` is called once, when the store is claimed. */
-export interface OwnHome extends StoreHome {
-  check(term: number, report: (problem: string) => void): Promise<void>;
-}
 
 /**
  * The engine of a cluster with one member, for any `LogStore`. This member always leads, and each run of the process is
@@ -43,7 +37,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   /** No other engine has this log at the same time. */
   readonly logId: string = randomUUID();
   readonly isSingleMember = true;
-  readonly home: OwnHome | undefined;
+  readonly directory: string | undefined;
   readonly stateHome: ConsensusEngine["stateHome"];
   readonly keptStates: ConsensusEngine["keptStates"];
   readonly proposeFromReserve?: (payload: Uint8Array) => Promise<LogPosition>;
@@ -72,13 +66,13 @@ export class SingleMemberEngine implements ConsensusEngine {
   /** After a failed snapshot the engine asks for none before this instant. */
   #snapshotRetryAt = Number.NEGATIVE_INFINITY;
 
-  constructor(store: LogStore, home?: OwnHome) {
+  constructor(store: LogStore, directory?: string) {
     this.#store = store;
-    this.home = home;
-    if (home?.directory !== undefined) {
-      this.keptStates = keptFiles(home.directory);
+    this.directory = directory;
+    if (directory !== undefined) {
+      this.keptStates = keptFiles(directory);
       this.stateHome = {
-        directory: join(home.directory, STATE_FOLDER),
+        directory: join(directory, STATE_FOLDER),
         takesCheckpoints: true,
         unusedBytes: () => this.figures().unusedBytes,
       };
@@ -181,10 +175,6 @@ export class SingleMemberEngine implements ConsensusEngine {
       const payload = stored.term === 0 ? application.firstPayload : undefined;
       this.#lastIndex = await this.#store.claim(stored.term + 1, payload && { index: 1, term: 1, payload });
       await this.#replay(this.#lastIndex);
-      if (application.watchesHome)
-        await this.home?.check(stored.term + 1, (problem) =>
-          application.onReport?.({ type: "engineProblem", problem }),
-        );
       this.#assertStarting();
       this.#term = stored.term + 1;
       this.#state = "leading";

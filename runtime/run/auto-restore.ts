@@ -1,24 +1,31 @@
-/** `AUTO_RESTORE`: a start fills a store that has no data from the archive. */
+/** `AUTO_RESTORE`: a start fills a store that has no data from the archive, or from a member's later snapshot. */
 import { connect } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { EngineError } from "../engine/consensus.ts";
 import { hasData, openDirectorySource } from "../engine/inspection/index.ts";
+import { type SnapshotHead, snapshotHeadsIn } from "../engine/inspection/member-source.ts";
 import type { MachineVersions } from "../protocol/replicated/machine-versions.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { positionOf } from "../protocol/shared/history.ts";
 import type { Archive } from "../server/archive/archive.ts";
-import { type ArchiveView, chosenEntry } from "../server/archive/history/ownership.ts";
+import { type ArchiveView, chosenEntry, mayRestoreItself, UNNAMED } from "../server/archive/history/ownership.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import { archiveToRead } from "../server/archive/options.ts";
+import { unreadArchive } from "../server/archive/owner-guard.ts";
 import { refusedRestore, takeOverCode } from "../server/archive/owner-refusals.ts";
 import { readEnds, readView } from "../server/archive/read-tree.ts";
+import { restoreAdvice, type StorePlace } from "../server/archive/restore-advice.ts";
+import type { Moment } from "../server/archive/restore-archive.ts";
 import { restoreState } from "../server/archive/restore-run.ts";
 import { type TakeOver, takingOver } from "../server/archive/take-over.ts";
 import type { RestoreTarget } from "../server/backup/fill-store.ts";
+import { memberBackup } from "../server/backup/member-backup.ts";
+import { fillFromBackup } from "../server/backup/restore.ts";
 import { limits } from "../server/limits.ts";
 import type { Logger } from "../telemetry/logging.ts";
 import type { Certificates } from "./certificates.ts";
-import { refuseOlderArchive } from "./former-snapshots.ts";
 import { etcdOptionsOf, membershipOf, membersOf, mustExist } from "./membership.ts";
+import { compareOffers, endOf, laterSnapshot } from "./restore-offers.ts";
 import type { Settings } from "./settings.ts";
 
 export interface RestoringServer {
@@ -28,23 +35,52 @@ export interface RestoringServer {
   readonly signal: AbortSignal;
   readonly versions: MachineVersions;
   readonly loadTables: RestoreTarget["loadTables"];
+  /** Tells the probes why the start waits, or that it no longer does. */
+  readonly waitsFor: (problem: string | undefined) => void;
 }
 
 /** Resolves when the server may start. A store with data is left alone. */
-export async function autoRestore(
-  backup: ContinuousBackupOptions,
-  { settings, certificates, log, signal, versions, loadTables }: RestoringServer,
-): Promise<void> {
-  const target = targetOf(settings, certificates);
-  // The server's own start waits longer for an unreachable store, and gives a better error. But that start must not create a
-  // store.
-  if (await target.hasData().catch((error) => mustExist(settings) || Promise.reject(error))) return;
-  const say = (text: string) => log.info({ event: "restoring" }, text);
-  const archive = archiveToRead(backup, say);
-  signal.addEventListener("abort", () => archive.close());
+export async function autoRestore(backup: ContinuousBackupOptions, server: RestoringServer): Promise<void> {
+  const restore = new AutoRestore(backup, server);
   try {
-    const view = await readView(archive);
-    const takeOver = takeOverFor(archive, view, backup);
+    await restore.run();
+  } catch (error) {
+    // A wrong setting needs no code in its message, but a wrong key or a choice of histories has its row on the page for on call.
+    if (error instanceof InvalidArgumentError) error.message += ` (${error.code})`;
+    // Another member was faster.
+    if (!(error instanceof EngineError && error.code === "ERR_STORE_NOT_EMPTY")) throw error;
+  } finally {
+    restore.close();
+  }
+}
+
+class AutoRestore {
+  readonly #backup: ContinuousBackupOptions;
+  readonly #server: RestoringServer;
+  readonly #target: RestoreTarget;
+  readonly #archive: Archive;
+  #problem: string | undefined;
+
+  constructor(backup: ContinuousBackupOptions, server: RestoringServer) {
+    this.#backup = backup;
+    this.#server = server;
+    this.#target = { ...targetOf(server.settings, server.certificates), loadTables: server.loadTables };
+    this.#archive = archiveToRead(backup, this.#say);
+    server.signal.addEventListener("abort", () => this.#archive.close());
+  }
+
+  async run(): Promise<void> {
+    const { settings, versions } = this.#server;
+    const [archive, target] = [this.#archive, this.#target];
+    // The server's own start waits longer for an unreachable store, and gives a better error. But that start must not create a
+    // store.
+    if (await target.hasData().catch((error) => mustExist(settings) || Promise.reject(error))) return;
+    const view = await this.#readArchive();
+    if (view === undefined) return;
+    const directory = settings.text("snapshots");
+    const heads = directory === undefined ? [] : await snapshotHeadsIn(directory);
+    if (view.tree.live.length === 0) return this.#startEmpty(view, heads);
+    const takeOver = takeOverFor(archive, view, this.#backup);
     const sign = await signOfLife(archive, settings);
     if (sign !== undefined) {
       // The sign of life may come from another member of this cluster, which has restored the store in the meantime.
@@ -52,38 +88,125 @@ export async function autoRestore(
       const advice = "Correct DATA, ETCD or ETCD_PREFIX. If this server is to be a copy, give it no BACKUP_TO";
       throw new EngineError("ERR_STORE_REPLACED", `the store has no data, but the service runs: ${sign}. ${advice}`);
     }
-    await refuseOlderArchive(view, archive.address, settings, loadTables !== undefined);
-    const reached = await restoreState(
-      archive,
-      chosenEntry(view) ?? {},
-      { ...target, versions, loadTables, takeOver },
-      say,
-    );
-    if (reached === undefined) return say(`The store has no data, and ${archive.name} has no state.`);
-    const fields = { event: "restored", index: reached.index, at: new Date(reached.atUnixMs).toJSON() };
-    log.warn(fields, "the store had no data, and was restored from the archive");
-  } catch (error) {
-    // A wrong setting needs no code in its message, but a wrong key or a choice of histories has its row on the page for on call.
-    if (error instanceof InvalidArgumentError) error.message += ` (${error.code})`;
-    if (!(error instanceof EngineError && error.code === "ERR_STORE_NOT_EMPTY")) throw error;
-    // Another member was faster. If it has the only snapshot on its disk, it must start first.
-    await delay(ARCHIVE_TURNS * limits.archiveEveryMs);
-  } finally {
-    archive.close();
+    const source = directory === undefined ? "archive" : await this.#agreeOnSource(view, heads);
+    this.#server.waitsFor(undefined);
+    if (source === "restored") return;
+    if (source !== "archive") return this.#restoreSnapshot(source, takeOver);
+    const reached = await restoreState(archive, chosenEntry(view) ?? {}, { ...target, versions, takeOver }, this.#say);
+    if (reached === undefined) return this.#startEmpty(view, heads);
+    this.#restored(reached, "the archive");
   }
+
+  close(): void {
+    this.#server.waitsFor(undefined);
+    this.#archive.close();
+  }
+
+  /** Resolves with `undefined` if another member fills the store meanwhile. */
+  async #readArchive(): Promise<ArchiveView | undefined> {
+    do {
+      try {
+        return await readView(this.#archive);
+      } catch (error) {
+        if (!(error instanceof EngineError && error.code === "ERR_STORE_UNAVAILABLE")) throw error;
+        await this.#wait(unreadArchive(error, true));
+      }
+    } while (!(await this.#target.hasData()));
+    return undefined;
+  }
+
+  /** A member's snapshots show that the service is not new, so the archive may only seem empty. */
+  async #startEmpty(view: ArchiveView, [newest]: readonly SnapshotHead[]): Promise<void> {
+    if (newest === undefined) return this.#say(`The store has no data, and ${this.#archive.name} has no state.`);
+    if (await this.#target.hasData()) return;
+    const restore = restoreAdvice({ ...this.#place(), archive: newest.path }, view, {
+      isEmpty: true,
+      takesOver: false,
+    });
+    const sentences = [
+      `the store has no data, and ${this.#archive.name} has no state, but this member has a snapshot of entry ${newest.history.index} of ${new Date(newest.atUnixMs).toJSON()}`,
+      "Mount the archive's disk",
+      `If its files are lost, and this member has the newest snapshot, ${restore}`,
+      "For a new service, give SNAPSHOTS an empty directory",
+    ];
+    throw new EngineError("ERR_ARCHIVE_OUTDATED", sentences.join(". "));
+  }
+
+  /** Waits for all members, and for the restore of another member that has the newest state. */
+  async #agreeOnSource(
+    view: ArchiveView,
+    heads: readonly SnapshotHead[],
+  ): Promise<SnapshotHead | "archive" | "restored"> {
+    const { settings, certificates } = this.#server;
+    const end = endOf(view);
+    // The restore then explains that the archive has several histories.
+    if (end === undefined) return "archive";
+    const later = laterSnapshot(heads, end);
+    const etcd = { ...etcdOptionsOf(settings, certificates), memberId: settings.text("member") ?? "" };
+    const memberIds = [...membersOf(settings).keys()];
+    do {
+      const verdict = await compareOffers(etcd, memberIds, end, later?.history.index);
+      if (verdict.type === "waiting") {
+        const others = [...membersOf(settings)].filter(([name]) => !verdict.silent.includes(name));
+        await this.#wait(
+          `the restore waits for ${verdict.silent.join(" and ")}, whose SNAPSHOTS may be newer than the archive. ${withoutMembers(others)}`,
+        );
+        continue;
+      }
+      const { holder } = verdict;
+      if (holder === undefined) return "archive";
+      if (later !== undefined && holder.memberId === etcd.memberId) return later;
+      const others = [...membersOf(settings)].filter(([name]) => name !== holder.memberId);
+      await this.#wait(
+        `${holder.memberId} restores its snapshot of entry ${holder.index}, because the archive ends with entry ${end.index}. ${withoutMembers(others)}`,
+      );
+    } while (!(await this.#target.hasData()));
+    return "restored";
+  }
+
+  async #restoreSnapshot({ path, storeId = "", history, atUnixMs }: SnapshotHead, takeOver: TakeOver): Promise<void> {
+    this.#say(`Reading ${path}, because the archive lacks its entry ${history.index}.`);
+    // If the restore fails after this, the record still describes the former store.
+    await takeOver({ storeId, ...positionOf(history) });
+    await fillFromBackup(await this.#target.engine(), memberBackup(path), "restore", this.#target.loadTables);
+    this.#restored({ index: history.index, atUnixMs }, "this member's snapshot");
+  }
+
+  #restored({ index, atUnixMs }: Moment, source: string): void {
+    const fields = { event: "restored", index, at: new Date(atUnixMs).toJSON() };
+    this.#server.log.warn(fields, `the store had no data, and was restored from ${source}`);
+  }
+
+  async #wait(problem: string): Promise<void> {
+    const { log, signal, waitsFor } = this.#server;
+    if (problem !== this.#problem) log.warn({ event: "archiveAwaited", problem }, "the restore waits");
+    this.#problem = problem;
+    waitsFor(problem);
+    await delay(limits.archiveRetryMs, undefined, { signal });
+  }
+
+  #place(): Omit<StorePlace, "archive"> {
+    const { clusterFlags } = this.#backup;
+    return { directory: undefined, clusterFlags, isCluster: true, isOnDisk: this.#target.loadTables !== undefined };
+  }
+
+  readonly #say = (text: string): void => this.#server.log.info({ event: "restoring" }, text);
 }
 
-/** Only the recorded deployment restores by itself. Returns `undefined` if the archive has no owner and gets none. */
+function withoutMembers(others: readonly (readonly [name: string, address: string])[]): string {
+  const members = others.map((member) => member.join("=")).join();
+  return `If such a member cannot start, give up what only it has, and start the others once with MEMBERS=${members}`;
+}
+
+/** Only the recorded deployment restores by itself. */
 function takeOverFor(
   archive: Archive,
   view: ArchiveView,
-  { owner, takeOver }: ContinuousBackupOptions,
-): TakeOver | undefined {
-  const { record, tree } = view;
-  if (tree.live.length === 0 || (owner === undefined && record.number === 0)) return undefined;
-  const isAllowed = record.owner?.deployment === owner || takeOver === takeOverCode(view, owner);
-  if (owner === undefined || !isAllowed) throw refusedRestore(view, owner);
-  return takingOver(archive, record, owner);
+  { owner = UNNAMED, takeOver }: ContinuousBackupOptions,
+): TakeOver {
+  if (!mayRestoreItself(view.record, owner) && takeOver !== takeOverCode(view, owner))
+    throw refusedRestore(view, owner);
+  return takingOver(archive, view.record, owner);
 }
 
 function targetOf(settings: Settings, certificates: Certificates): RestoreTarget {

@@ -1,6 +1,9 @@
+import { resolve } from "node:path";
 import type { ConsensusEngine } from "../engine/consensus.ts";
 import type { EtcdEngineOptions, EtcdSnapshotOptions } from "../engine/etcd/options.ts";
+import { DEFAULT_PREFIX } from "../engine/etcd/store/store-keys.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import type { ClusterFlags } from "../server/archive/restore-advice.ts";
 import type { ServerOptions } from "../server/options.ts";
 import type { Certificates } from "./certificates.ts";
 import { type SettingName, settingNames } from "./setting-table.ts";
@@ -116,6 +119,29 @@ export function etcdOptionsOf(
     insecure: settings.isOn("insecure"),
     username,
     password: username && settings.text("etcdPassword"),
+  };
+}
+
+/** The flags with which `hawser restore` reaches this member's store from any directory; `undefined` without etcd. */
+export function clusterFlagsOf(settings: Settings): ClusterFlags | undefined {
+  if (settings.text("etcd") === undefined) return undefined;
+  const path = (name: SettingName) => {
+    const given = settings.text(name);
+    return given && resolve(given);
+  };
+  const snapshots = path("snapshots");
+  return {
+    etcd: settings.list("etcd")?.join(),
+    prefix: settings.text("etcdPrefix") ?? DEFAULT_PREFIX,
+    cacert: path("etcdCa"),
+    cert: path("etcdCert"),
+    key: path("etcdKey"),
+    user: settings.text("etcdUser"),
+    snapshots,
+    member: snapshots && settings.text("member"),
+    "snapshots-address": settings.text("snapshotsAddress"),
+    "snapshots-cert": path("snapshotsCert"),
+    "snapshots-key": path("snapshotsKey"),
   };
 }
 

@@ -4,9 +4,13 @@ import type { AdminOptions } from "../admin/options.ts";
 import { Probes } from "../admin/probes.ts";
 import { App } from "../app/app.ts";
 import { type AppOptions, checkApp, hasApp } from "../app/options.ts";
+import { EngineError } from "../engine/consensus.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
+import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import { UNNAMED } from "../server/archive/history/ownership.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
+import { restoreAdvice } from "../server/archive/restore-advice.ts";
 import type { ServerOptions } from "../server/options.ts";
 import { createServer, type Server } from "../server/server.ts";
 import { installFunctionTraps } from "../shell/traps.ts";
@@ -21,7 +25,7 @@ import { Credentials } from "./credentials.ts";
 import { withDevClaims } from "./dev-claims.ts";
 import { refuseIfExportOnly } from "./export-only.ts";
 import { lineFormatOf, lineLogger } from "./line-logger.ts";
-import { type Membership, membershipOf } from "./membership.ts";
+import { clusterFlagsOf, type Membership, membershipOf } from "./membership.ts";
 import { logEndpoints } from "./open-listeners.ts";
 import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions, serverOptionsIn } from "./options.ts";
 import { membershipOn } from "./own-engine.ts";
@@ -145,8 +149,11 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
       const versions = versionsOf(options.stateMachine);
       const loadTables = tableLoaderOf(settings, options);
       await restoreIfLost(server, { settings, certificates: credentials.certificates, log, versions, loadTables });
-      await settings.naming(() => server.start());
-      await checkSnapshots(server, settings, log);
+      await settings
+        .naming(() => server.start())
+        .catch((error) => {
+          throw withRestoreCommand(error, settings, loadTables !== undefined);
+        });
       const listeners = { addresses: server.addresses, http: web?.endpoint, adminAddress };
       logEndpoints(
         { program: options, settings, isDev, admitsAnonymous: server.admitsAnonymous, ...listeners },
@@ -210,23 +217,29 @@ function chooseMembership(
 }
 
 /** Probes are answered meanwhile. A stop does not wait for the restore, and the next start repeats it. */
-async function restoreIfLost(server: Server, restoring: Omit<RestoringServer, "signal">): Promise<void> {
+async function restoreIfLost(server: Server, restoring: Omit<RestoringServer, "signal" | "waitsFor">): Promise<void> {
   const { settings } = restoring;
   const backup = continuousBackupOf(settings);
-  if (backup !== undefined && backup.owner === undefined) restoring.log.warn({ event: "backupOwnerMissing" }, NO_OWNER);
   if (!settings.isOn("autoRestore") || backup === undefined) return;
   const { autoRestore } = await import("./auto-restore.ts");
   const stopping = new AbortController();
   const stopped = server.stopped.finally(() => stopping.abort());
-  await Promise.race([stopped, autoRestore(backup, { ...restoring, signal: stopping.signal })]);
+  const waitsFor = (problem: string | undefined) => {
+    server.restoreProblem = problem;
+  };
+  await Promise.race([stopped, autoRestore(backup, { ...restoring, waitsFor, signal: stopping.signal })]);
 }
 
-async function checkSnapshots(server: Server, settings: Settings, log: Logger): Promise<void> {
-  const directory = settings.text("snapshots");
-  if (directory === undefined) return;
-  const { warnOfLostEntries } = await import("./former-snapshots.ts");
-  // The engine reports the files that it cannot read, and serves without them.
-  await warnOfLostEntries(directory, () => server.history, log).catch(() => {});
+/** The engine names the ways to fill a new prefix, but only the settings have the values for the command. */
+function withRestoreCommand(error: unknown, settings: Settings, isOnDisk: boolean): unknown {
+  const lacksState =
+    error instanceof EngineError && ["ERR_SNAPSHOT_MISSING", "ERR_RESTORE_UNFINISHED"].includes(error.code);
+  const clusterFlags = clusterFlagsOf(settings);
+  const archive = continuousBackupOf(settings)?.to;
+  if (!lacksState || clusterFlags === undefined || archive === undefined) return error;
+  const place = { archive, clusterFlags, directory: undefined, isCluster: true, isOnDisk };
+  error.message += `. To restore the archive, ${restoreAdvice(place, undefined, { isEmpty: false, takesOver: true })}`;
+  return error;
 }
 
 async function leave(
@@ -300,15 +313,23 @@ function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undef
   const data = settings.text("etcd") === undefined ? settings.text("data") : undefined;
   if (data !== undefined && !to.includes("://") && (resolve(to) + sep).startsWith(resolve(data) + sep))
     throw settings.wrong("backupTo", "which is within the data directory, and would be lost with it");
+  const owner = settings.text("backupOwner");
+  if (settings.isOn("autoRestore") && (owner ?? UNNAMED) === UNNAMED) {
+    const name = settings.usualNameOf("backupOwner");
+    throw new InvalidArgumentError(
+      `${settings.nameOf("autoRestore")} needs ${name}, or any copy of these settings would restore itself and replace the service: set a name that only this deployment has, as docs/operating/archive-owner.md shows`,
+    );
+  }
   return {
     to,
     key: settings.text("backupKey"),
     insecure: settings.isOn("insecure"),
-    owner: settings.text("backupOwner"),
+    owner,
     takeOver: settings.text("backupTakeOver"),
     keepDays: settings.number("backupKeepDays"),
     verifyBytesPerSecond: settings.number("backupVerifyRate"),
     allowSameDisk: settings.isOn("backupSameDisk"),
+    clusterFlags: clusterFlagsOf(settings),
   };
 }
 
@@ -337,7 +358,5 @@ async function stopAndThrow(stop: () => Promise<void>, error: unknown): Promise<
   throw error;
 }
 
-const NO_OWNER =
-  "any restored copy with these settings can take over the archive: set BACKUP_OWNER to a name that only this deployment has, as docs/operating/archive-owner.md shows";
 const UNRELEASED =
   "the schema has changes that are not released, so a later edit can make this store unreadable: run hawser release, and commit its files";

@@ -438,10 +438,10 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ kind, problem }) => ({ kind, problem: loggedText(problem) }),
   },
   backupBegan: { level: "info", message: "the continuous backup has a new chain", fields: ({ chain }) => ({ chain }) },
-  storeCopied: {
+  archiveAwaited: {
     level: "warn",
-    message: "the store is a copy, so the ids that its original may have used are skipped",
-    fields: ({ idGap }) => ({ idGap }),
+    message: "the service waits for its archive, and does not serve",
+    fields: ({ problem }) => ({ problem }),
   },
   backupResumed: { level: "info", message: "the continuous backup works again" },
   retired: { level: "warn", message: "the service has moved, and this store serves no client" },

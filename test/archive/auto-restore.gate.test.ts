@@ -2,22 +2,43 @@ import { renameSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "hawser/client";
 import { type StartedService, startService } from "hawser/run";
 import { beforeEach, expect, test } from "vitest";
+import { DEFAULTS } from "../../runtime/run/options.ts";
+import { Settings } from "../../runtime/run/settings.ts";
+import { prepareService } from "../../runtime/run/start-service.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
-import { eventually, until } from "../support/until.ts";
-import { at, files, freshStage, restore, saying, start } from "./stage.ts";
+import { until } from "../support/until.ts";
+import { at, files, freshStage, paste, restore, saying, start } from "./stage.ts";
 
 beforeEach(freshStage);
 
-async function startLost(settings: object, versions: object = { version: 1 }): Promise<StartedService> {
+const continuousBackup = () => ({ to: at("archive"), owner: "production", verifyBytesPerSecond: 0 });
+
+function settingsOf(settings: object): object {
   const usual = { address: "tcp://127.0.0.1:0", adminAddress: "off", logLevel: "error", backupTo: at("archive") };
-  const all = { ...usual, autoRestore: true, mustExist: true, ...settings };
-  const started = await startService({ stateMachine: desk(versions), settings: all });
+  return { ...usual, autoRestore: true, backupOwner: "production", mustExist: true, ...settings };
+}
+
+async function startLost(settings: object, versions: object = { version: 1 }): Promise<StartedService> {
+  const started = await startService({ stateMachine: desk(versions), settings: settingsOf(settings) });
   cleanup(() => started.stop());
   return started;
+}
+
+/** Begins a start, and resolves when it has logged a problem with this text. */
+async function startUntil(settings: object, text: string) {
+  const problems: string[] = [];
+  const note = ({ problem }: { problem?: unknown }) => void problems.push(`${problem}`);
+  const program = { stateMachine: desk({ version: 1 }), logger: { debug() {}, info() {}, warn: note, error: note } };
+  const { start, stop } = await prepareService(program, Settings.of(settingsOf(settings), DEFAULTS));
+  cleanup(stop);
+  const started = start();
+  const find = () => problems.find((problem) => problem.includes(text));
+  await Promise.race([started, until(() => find() !== undefined)]);
+  return { started, stop, problem: find() ?? "" };
 }
 
 async function commandsOf(members: Record<string, string>): Promise<string> {
@@ -27,7 +48,8 @@ async function commandsOf(members: Record<string, string>): Promise<string> {
 
 test("a state that this code could not start is not restored, and the error names the ways out", async () => {
   for (const version of [1, 2]) {
-    const { ship, stop } = await start("data", { stateMachine: desk({ version }), snapshotAtStop: true });
+    const options = { stateMachine: desk({ version }), snapshotAtStop: true, continuousBackup: continuousBackup() };
+    const { ship, stop } = await start("data", options);
     await ship(`v${version}`);
     await stop();
   }
@@ -44,7 +66,7 @@ test("a state that this code could not start is not restored, and the error name
 
 describeWithEtcd("members that keep snapshots on their disks", () => {
   test("all come back after the loss of etcd, one of them restores, and one survives the loss of its disk", async () => {
-    const { ship, stop } = await start("data");
+    const { ship, stop } = await start("data", { continuousBackup: continuousBackup() });
     await ship("a");
     await stop();
     const etcd = (await startEtcd(1)).endpoints.join();
@@ -54,8 +76,7 @@ describeWithEtcd("members that keep snapshots on their disks", () => {
     const starting = Object.entries(members).map(async ([member, address]) => {
       const snapshotsAddress = `http://127.0.0.1:${await freePort()}`;
       const own = { member, address, snapshots: at(`snapshots-${member}`), snapshotsAddress, snapshotsInEtcd: false };
-      // As a supervisor does.
-      return eventually(() => startLost({ etcd, members: list.join(), ...own }));
+      return startLost({ etcd, members: list.join(), ...own });
     });
     const started = await Promise.all(starting);
     expect(await commandsOf(members)).toBe("a");
@@ -79,57 +100,72 @@ describeWithEtcd("members that keep snapshots on their disks", () => {
     expect(again.server.status().phase).toBe("serving");
   });
 
-  /** The archive has the command "a", and the snapshot of the member a also has "late". Then etcd is lost. */
+  /** The archive and the snapshot of the member b have the command "early", and that of a also has "late". Then etcd is lost. */
   async function loseEtcd() {
     const etcd = (await startEtcd(1)).endpoints.join();
-    const address = `tcp://127.0.0.1:${await freePort()}`;
-    const snapshotsAddress = `http://127.0.0.1:${await freePort()}`;
-    const own = { etcd, member: "a", members: `a=${address}`, address, snapshots: at("a"), snapshotsAddress };
-    const settings = { ...own, snapshotsInEtcd: false, backupOwner: "production" };
-    const { server, stop } = await startLost({ ...settings, mustExist: false });
-    const client = await connect({ members: { a: address } });
-    await order(client, "a");
-    await until(() => server.status().continuousBackup?.ageMs === 0);
+    const members = { a: `tcp://127.0.0.1:${await freePort()}`, b: `tcp://127.0.0.1:${await freePort()}` };
+    const ownSettings = async (member: "a" | "b") => ({
+      etcd,
+      member,
+      members: `a=${members.a},b=${members.b}`,
+      address: members[member],
+      snapshots: at(member),
+      snapshotsAddress: `http://127.0.0.1:${await freePort()}`,
+      snapshotsInEtcd: false,
+    });
+    const former = { a: await ownSettings("a"), b: await ownSettings("b") };
+    const leader = await startLost({ ...former.a, mustExist: false });
+    const client = await connect({ members: { a: members.a } });
+    const follower = await startLost(former.b);
+    await order(client, "early");
+    await until(() => leader.server.status().continuousBackup?.ageMs === 0);
+    await follower.stop();
     renameSync(at("archive"), at("away"));
     writeFileSync(at("archive"), "");
     await order(client, "late");
     await client.close();
-    await stop();
+    await leader.stop();
     rmSync(at("archive"));
     renameSync(at("away"), at("archive"));
-    const lost = { ...settings, etcdPrefix: "new/" };
-    const { code, message } = await startLost(lost).catch((error) => error);
-    expect(code).toBe("ERR_ARCHIVE_OUTDATED");
-    const [fromSnapshot = [], fromArchive = []] = [...message.matchAll(/hawser restore (.*?)\. /g)].map(([, args]) =>
-      args.split(" "),
-    );
-    return { settings, lost, members: { a: address }, fromSnapshot, fromArchive };
+    return { former, members, a: { ...former.a, etcdPrefix: "new/" }, b: { ...former.b, etcdPrefix: "new/" } };
   }
 
-  test("do not restore an archive that is behind, and the printed command restores their snapshot", async () => {
-    const { lost, members, fromSnapshot } = await loseEtcd();
-    expect(await restore(...fromSnapshot)).toMatchObject({ code: 0 });
-    const { message } = await startLost(lost).catch((error) => error);
-    await startLost({ ...lost, backupTakeOver: /BACKUP_TAKE_OVER=([\w-]+)/.exec(message)?.[1] });
-    expect(await commandsOf(members)).toBe("a,late");
+  test("wait for each other, and restore the snapshot of the member that is ahead of the archive", async () => {
+    const { former, members, a, b } = await loseEtcd();
+    const first = await startUntil(b, "waits for a");
+    const services = await Promise.all([startLost(a), first.started]);
+    expect(await commandsOf(members)).toBe("early,late");
+    await Promise.all(services.map(({ stop }) => stop()));
+
+    // The former store is back, and its refusal prints a restore under a new prefix.
+    const { code, message } = await startLost(former.a).catch((error) => error);
+    expect(code).toBe("ERR_STORE_OUTDATED");
+    await paste(message);
+    const etcdPrefix = /ETCD_PREFIX=(\S+\/)/.exec(message)?.[1];
+    const early = await startUntil({ ...b, etcdPrefix }, "only on the disk of a");
+    await Promise.all([startLost({ ...a, etcdPrefix }), early.started]);
+    expect(await commandsOf(members)).toBe("early,late");
+    const choice = await restore(at("a"), "--check");
+    expect(choice).toEqual(saying(2, "has snapshots of several stores"));
   });
 
-  test("are warned of the entries that a restore of the archive has left behind", async () => {
-    const { settings, lost, members, fromArchive } = await loseEtcd();
-    expect(await restore(...fromArchive)).toMatchObject({ code: 0 });
-    const events: unknown[] = [];
-    const note = ({ event }: { event?: unknown }) => void events.push(event);
-    const logger = { debug: note, info: note, warn: note, error: note };
-    const started = await startService({
-      stateMachine: desk({ version: 1 }),
-      logger,
-      settings: { ...lost, adminAddress: "off", backupTo: at("archive") },
-    });
-    cleanup(() => started.stop());
-    expect(await commandsOf(members)).toBe("a");
-    expect(events).toContain("entriesLeftBehind");
-    await started.stop();
-    expect(await restore(at("a"), "--check")).toEqual(saying(0, `backup of entry ${started.server.appliedIndex},`));
-    await expect(startLost(settings)).rejects.toThrow(/--prefix NEW_PREFIX --snapshots SNAPSHOTS --member MEMBER/);
+  test("go on without a member that is gone, as the waiting one says", async () => {
+    const { members, b } = await loseEtcd();
+    const waiting = await startUntil(b, "waits for a");
+    await waiting.stop();
+    await startLost({ ...b, members: /MEMBERS=(\S+)/.exec(waiting.problem)?.[1] });
+    expect(await commandsOf({ b: members.b })).toBe("early");
+  });
+
+  test("do not begin a new service beside an archive that seems empty, and the printed command restores a snapshot", async () => {
+    const { members, a } = await loseEtcd();
+    rmSync(at("archive"), { recursive: true });
+    const { code, message } = await startLost({ ...a, mustExist: false }).catch((error) => error);
+    expect(code).toBe("ERR_ARCHIVE_OUTDATED");
+    await paste(message);
+    const waiting = await startUntil(a, "If its files are lost");
+    await waiting.stop();
+    await startLost({ ...a, backupTakeOver: /BACKUP_TAKE_OVER=([\w-]+)/.exec(waiting.problem)?.[1] });
+    expect(await commandsOf({ a: members.a })).toBe("early,late");
   });
 });

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { connect } from "hawser/client";
 import { startService } from "hawser/run";
 import { beforeEach, expect, test } from "vitest";
@@ -16,7 +16,7 @@ import { freePort } from "../support/child-server.ts";
 import { desk } from "../support/desk.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { order } from "../support/operator-stage.ts";
-import { administer, base64, describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
+import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { ServiceProcess } from "../support/running-service.ts";
 import { until } from "../support/until.ts";
 import { at, files, freshStage, restore, saying, start } from "./stage.ts";
@@ -25,10 +25,10 @@ beforeEach(freshStage);
 
 /** Starts a server, adds a job, and stops. */
 async function addJob(data: string, more = {}) {
-  const { client, stop, reports } = await start(data, { continuousBackup: undefined, ...more });
+  const { client, stop } = await start(data, { continuousBackup: undefined, ...more });
   const { id, workId } = await order(client, "work");
   await stop();
-  return { id, workId, copied: reports.filter(({ type }) => type === "storeCopied") };
+  return { id, workId };
 }
 
 const copy = (from: string, to: string) => cpSync(at(from), at(to), { recursive: true, preserveTimestamps: true });
@@ -37,65 +37,57 @@ test.each([
   ["in a new place", () => copy("copy", "data.new"), "data.new"],
   ["in the place of the original", () => [rmSync(at("data"), { recursive: true }), copy("copy", "data")], "data"],
   ["written over the original", () => copy("copy", "data"), "data"],
-])("a copied directory %s gives no id of its original, and skips ids once", async (_, putBack, data) => {
-  await addJob("data");
-  copy("data", "copy");
-  const lost = await addJob("data");
-  putBack();
-  const first = await addJob(data);
-  expect(first.copied).toHaveLength(1);
-  expect(first.id).toBeGreaterThan(lost.id);
-  expect(first.workId).toBeGreaterThan(lost.workId);
-  const next = await addJob(data);
-  expect(next.copied).toEqual([]);
-  expect(next.workId).toBeGreaterThan(first.workId);
-  expect(readdirSync(at(data)).filter((name) => name.startsWith("home"))).toHaveLength(1);
+])("a copied directory %s gives no id of its original", async (_, putBack, data) => {
+  // Format 5 of the log counts the ids of this state machine.
+  for (const logFormatMax of [5, 6]) {
+    for (const name of ["data", "copy", "data.new"]) rmSync(at(name), { recursive: true, force: true });
+    await addJob("data", { logFormatMax });
+    copy("data", "copy");
+    const lost = await addJob("data", { logFormatMax });
+    putBack();
+    const first = await addJob(data, { logFormatMax });
+    expect(first.id).toBeGreaterThan(lost.id);
+    expect(first.workId).toBeGreaterThan(lost.workId);
+    expect((await addJob(data, { logFormatMax })).workId).toBeGreaterThan(first.workId);
+  }
 });
 
-test.each([true, false])("a copy of the same run is noticed over a killed server (put back: %s)", async (isPutBack) => {
-  const server = new ServiceProcess([...sourceFlags, join(import.meta.dirname, "server.child.ts")], {
-    DATA: at("data"),
-  });
-  const client = await connect({ members: { a: (await server.serving()).address } });
-  await order(client, "work");
-  await server.freeze();
-  cpSync(at("data"), at("copy"), { recursive: true, filter: (path) => !/home-|sock/.test(basename(path)) });
-  server.signal("SIGCONT");
-  // These commands fill the first write-ahead file, so that the server removes it.
-  while (readdirSync(at("copy")).every((name) => existsSync(at(`data/${name}`))))
-    await order(client, "a".repeat(50_000));
-  const lost = await order(client, "work");
-  await client.close();
-  await server.end("SIGKILL");
-  if (isPutBack) copy("copy", "data");
-  const first = await addJob("data");
-  expect(first.copied).toHaveLength(isPutBack ? 1 : 0);
-  expect(first.workId).toBeGreaterThan(lost.workId);
-  const next = await addJob("data");
-  expect(next.copied).toEqual([]);
-  expect(next.workId).toBeGreaterThan(first.workId);
-});
+test.each([true, false])(
+  "a copy of the same run repeats no id over a killed server (put back: %s)",
+  async (isPutBack) => {
+    const server = new ServiceProcess([...sourceFlags, join(import.meta.dirname, "server.child.ts")], {
+      DATA: at("data"),
+    });
+    const client = await connect({ members: { a: (await server.serving()).address } });
+    await order(client, "work");
+    await server.freeze();
+    cpSync(at("data"), at("copy"), { recursive: true, filter: (path) => !path.endsWith(".sock") });
+    server.signal("SIGCONT");
+    // These commands fill the first write-ahead file, so that the server removes it.
+    while (readdirSync(at("copy")).every((name) => existsSync(at(`data/${name}`))))
+      await order(client, "a".repeat(50_000));
+    const lost = await order(client, "work");
+    await client.close();
+    await server.end("SIGKILL");
+    if (isPutBack) copy("copy", "data");
+    const first = await addJob("data");
+    expect(first.workId).toBeGreaterThan(lost.workId);
+    const next = await addJob("data");
+    expect(next.workId).toBeGreaterThan(first.workId);
+  },
+);
 
 test.each([
-  ["cannot be read", (path: string) => symlinkSync(path, path), 1],
-  ["is a directory", (path: string) => mkdirSync(path), 0],
-  ["is incomplete", (path: string) => writeFileSync(path, Buffer.alloc(4096)), 0],
-])("a leftover write-ahead file that %s skips ids only if it may have entries", async (_, create, skips) => {
-  await addJob("data");
+  ["cannot be read", (path: string) => symlinkSync(path, path)],
+  ["is a directory", (path: string) => mkdirSync(path)],
+  ["is incomplete", (path: string) => writeFileSync(path, Buffer.alloc(4096))],
+])("a leftover write-ahead file that %s does not stop a start", async (_, create) => {
+  const { workId } = await addJob("data");
   create(at(`data/${WriteAheadContent.newId()}.ahead`));
   const first = await addJob("data");
-  expect(first.copied).toHaveLength(skips);
+  expect(first.workId).toBeGreaterThan(workId);
   const next = await addJob("data");
-  expect(next.copied).toEqual([]);
   expect(next.workId).toBeGreaterThan(first.workId);
-});
-
-test("a renamed directory is no copy", async () => {
-  const { workId } = await addJob("data");
-  renameSync(at("data"), at("moved"));
-  const next = await addJob("moved");
-  expect(next.copied).toEqual([]);
-  expect(next.workId).toBeGreaterThan(workId);
 });
 
 test("the backup of a directory that was moved to another disk goes on, and its restore skips the ids too", async () => {
@@ -112,14 +104,14 @@ test("the backup of a directory that was moved to another disk goes on, and its 
 });
 
 describeWithEtcd("on etcd", () => {
-  test.each(["copy", "restored backup"])("a %s does not make the time before its start look idle", async (way) => {
+  test("a restored backup does not make the time before its start look idle", async () => {
     const [original = "", copied = ""] = [...(await startEtcd(1)).endpoints, ...(await startEtcd(1)).endpoints];
     const address = `tcp://127.0.0.1:${await freePort()}`;
     const snapshots = () => files().filter((path) => path.includes("/snapshot-")).length;
-    const serveOnce = async (etcd: string) => {
+    const serveOnce = async (etcd: string, backupTakeOver?: string) => {
       const before = snapshots();
       const member = { etcd, member: "a", members: `a=${address}`, address, adminAddress: "off" };
-      const settings = { ...member, logLevel: "error", backupTo: at("archive") } as const;
+      const settings = { ...member, logLevel: "error", backupTo: at("archive"), backupTakeOver } as const;
       const started = await startService({ stateMachine: desk({ version: 1 }), settings });
       cleanup(() => started.stop());
       const client = await connect({ members: { a: address } });
@@ -130,14 +122,12 @@ describeWithEtcd("on etcd", () => {
       await started.stop();
     };
     await serveOnce(original);
-    const all = await administer(original, "kv/range", { key: base64([0]), range_end: base64([0]) });
-    for (const { key, value, lease } of (all as { kvs: Record<string, string>[] }).kvs)
-      if (way === "copy" && lease === undefined) await administer(copied, "kv/put", { key, value });
-    if (way !== "copy") expect(await restore(at("file"), "--etcd", copied)).toMatchObject({ code: 0 });
+    expect(await restore(at("file"), "--etcd", copied)).toMatchObject({ code: 0 });
     // The original may have served at this time. The name of a chain has whole seconds.
     const time = new Date();
     await until(() => Date.now() > time.getTime() + 1_000);
-    await serveOnce(copied);
+    const { message } = await serveOnce(copied).catch((error) => error);
+    await serveOnce(copied, /BACKUP_TAKE_OVER=([\w-]+)/.exec(message)?.[1]);
     expect(await restore(at("archive"), "--check", "--at", time.toJSON())).toEqual(saying(2, "may lack changes"));
   });
 });

@@ -153,7 +153,7 @@ class Leader {
       const restoreIndex = this.log.findLast((entry) => restores.has(entry))?.index ?? 0;
       const history = { index: this.log.length, epochs, restoreIndex };
       const atUnixMs = START + world.now;
-      const leader = { writer, cause: task.cause, atUnixMs, history, copyIndex: 0, code: { version: 1 } };
+      const leader = { writer, cause: task.cause, atUnixMs, history, code: { version: 1 } };
       const log = { appliedAfter: 0, queuedAfter: (this.core.firstQueuedIndex ?? history.index + 1) - 1 };
       return {
         type: "opened",

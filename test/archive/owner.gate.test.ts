@@ -13,11 +13,11 @@ import { bytes, desk, text } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { until } from "../support/until.ts";
-import { at, commandsIn, files, freshStage, restore, restored, saying } from "./stage.ts";
+import { at, commandsIn, files, freshStage, paste, restore, restored, saying } from "./stage.ts";
 
 beforeEach(freshStage);
 
-const UNNAMED = { backupOwner: undefined };
+const UNNAMED = { backupOwner: undefined, autoRestore: false };
 const STAGING = { backupOwner: "staging" };
 
 async function launch(settings: object, more: object = {}) {
@@ -57,6 +57,13 @@ async function refused(data: string, code: string, settings: object = {}) {
   return { message: error.message as string, takingOver: { ...settings, backupTakeOver } };
 }
 
+/** A store cannot tell that its archive is missing if it has not written to one at that place. */
+async function forgetArchive(data: string, settings: object): Promise<void> {
+  await using started = await launch({ data: at(data), ...settings, backupTo: at(`elsewhere-${data}`) });
+  await until(() => started.events.includes("backupBegan"));
+  await (await connect({ members: { a: started.address } })).close();
+}
+
 const copy = (from: string, to: string) => cpSync(at(from), at(to), { recursive: true });
 
 /** Leaves an empty mount point in the archive's place. The result mounts the disk again. */
@@ -78,8 +85,8 @@ async function stopAfterCommand({ address, server }: Awaited<ReturnType<typeof l
 }
 
 describe.each([
-  ["with an owner", {}],
-  ["without an owner", UNNAMED],
+  ["with a name", {}],
+  ["with the default name", UNNAMED],
 ])("%s", (_, named) => {
   /** Each start and each stop begins a chain, so the history "a,b" ends with chain 4. */
   async function putBack() {
@@ -93,9 +100,9 @@ describe.each([
   test("an older copy does not serve, and the printed restore continues the archive's history", async () => {
     const { message } = await putBack();
     expect(message).toMatch(/This store ends with entry \d+ of .*the archive ends with entry \d+ of .*chain 000004/);
-    const args = /hawser restore (.*--take-over)/.exec(message)?.[1]?.replace("NEW_DIR", at("new")).split(" ") ?? [];
-    expect(await restore(...args)).toMatchObject({ code: 0 });
-    expect(await serveOnce("new", "c", named)).toBe("a,b,c");
+    await paste(message);
+    expect(await serveOnce("old", "c", named)).toBe("a,b,c");
+    expect(await commandsIn("old.before-2")).toBe("a");
     await refused("data", "ERR_STORE_OUTDATED", named);
   });
 
@@ -110,25 +117,15 @@ describe.each([
 
   test("a volume that was not mounted once is outdated when it returns", async () => {
     await serveOnce("volume", "a", named);
+    await paste((await refused("root-disk", "ERR_STORE_OUTDATED", { ...named, autoRestore: false })).message);
     expect(await serveOnce("root-disk", "b", named)).toBe("a,b");
     await refused("volume", "ERR_STORE_OUTDATED", named);
     expect(await serveOnce("root-disk", "c", named)).toBe("a,b,c");
   });
 
-  test("with an unreachable archive a server starts, and stops when it learns that it is outdated", async () => {
-    await putBack();
-    renameSync(at("archive"), at("away"));
-    writeFileSync(at("archive"), "");
-    const { server, events } = await launch({ data: at("old"), ...named });
-    await until(() => events.includes("backupFailed"));
-    rmSync(at("archive"));
-    renameSync(at("away"), at("archive"));
-    await expect(server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
-    expect(await restored()).toBe("a,b");
-  });
-
   test("an older copy that has started on an empty mount point exits before it writes to the archive", async () => {
     await putBack();
+    await forgetArchive("old", named);
     const before = files();
     const mount = unmount();
     const old = await launch({ data: at("old"), ...named });
@@ -139,10 +136,11 @@ describe.each([
     expect(await serveOnce("data", "c", named)).toBe("a,b,c");
   });
 
-  test("the right store continues its history when the archive is mounted late", async () => {
+  test("the right store continues its history when its archive is away for a while", async () => {
     for (const command of "ab") await serveOnce("data", command, named);
-    const mount = unmount();
     const started = await launch({ data: at("data"), ...named });
+    await until(() => started.server.status().continuousBackup?.ageMs === 0);
+    const mount = unmount();
     await ship(started, "c");
     expect(started.server.status().continuousBackup?.warnings).toMatchObject([{ kind: "was_empty" }]);
     mount();
@@ -166,6 +164,7 @@ describe.each([
 
   test("an older copy that has filled an emptied archive exits when the deleted chains return", async () => {
     await putBack();
+    await forgetArchive("old", named);
     unmount();
     Object.assign(limits, { archiveLookMs: 20 });
     const old = await launch({ data: at("old"), ...named });
@@ -174,17 +173,20 @@ describe.each([
     await expect(old.server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
     await old.stop().catch(() => {});
     const { message, takingOver } = await refused("old", "ERR_STORE_OUTDATED", named);
-    expect(message).toContain("--chain CHAIN --take-over");
-    const error = await launch({ data: at("empty"), ...named }).catch((thrown) => thrown);
-    expect(problemOf(error)).toMatch(/no single answer.*\(ERR_INVALID_ARGUMENT\)$/);
+    expect(message).toMatch(/--chain 00000\S+ --take-over` or `.* --chain 00000\S+ --take-over`/);
+    const error = await launch({ data: at("empty") }).catch((thrown) => thrown);
+    expect(problemOf(error)).toMatch(
+      named === UNNAMED ? /is not restored/ : /no single answer.*\(ERR_INVALID_ARGUMENT\)$/,
+    );
     expect(await restored("--chain", "4")).toBe("a,b");
     expect(await serveOnce("old", "y", takingOver)).toBe("a,x,y");
     expect(await restored()).toBe("a,x,y");
   });
 
-  test.each(["idle", "busy"])("so does an undetected copy that is %s, and the real store starts", async (mood) => {
+  test.each(["idle", "busy"])("so does a copy that is %s, and the real store starts", async (mood) => {
     await serveOnce("data", "a", named);
-    cpSync(at("data"), at("snapshot"), { recursive: true, filter: (path) => !path.includes("/home-") });
+    copy("data", "snapshot");
+    await forgetArchive("snapshot", named);
     await serveOnce("data", "b", named);
     unmount();
     Object.assign(limits, { archiveLookMs: 20 });
@@ -198,11 +200,12 @@ describe.each([
 
   test("a clone that goes on before its original has an entry in a new archive is the service", async () => {
     await serveOnce("data", "a", named);
+    await forgetArchive("data", named);
     rmSync(at("archive"), { recursive: true });
     Object.assign(limits, { archiveLookMs: 20 });
     const original = await launch({ data: at("data"), ...named });
     await until(() => original.events.includes("backupBegan"));
-    cpSync(at("data"), at("clone"), { recursive: true, filter: (path) => !/\/home-|\.sock$/.test(path) });
+    cpSync(at("data"), at("clone"), { recursive: true, filter: (path) => !path.endsWith(".sock") });
     expect(await serveOnce("clone", "x", named)).toBe("a,x");
     await expect(original.server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
     expect(await serveOnce("clone", "y", named)).toBe("a,x,y");
@@ -212,6 +215,7 @@ describe.each([
 test("another deployment that has started on an empty mount point exits before it writes to the archive", async () => {
   await serveOnce("data", "a");
   copy("data", "clone");
+  await forgetArchive("clone", STAGING);
   const before = files();
   const mount = unmount();
   const staging = await launch({ data: at("clone"), ...STAGING });
@@ -253,13 +257,13 @@ test("another deployment neither restores itself nor starts from a copy, until i
   expect(await restore(at("archive"), "--list")).toEqual(saying(0, "The owner is the deployment staging"));
 });
 
-test("an older copy on a new machine is told what it lacks, and skips its ids if it takes over", async () => {
+test("an older copy on a new machine is told what it lacks, and can take over", async () => {
   await serveOnce("data", "a");
-  cpSync(at("data"), at("snapshot"), { recursive: true, filter: (path) => !path.includes("/home-") });
+  copy("data", "snapshot");
   await serveOnce("data", "b");
   const { message, takingOver } = await refused("snapshot", "ERR_ARCHIVE_NOT_OWNED", { backupOwner: "new-machine" });
   expect(message).toMatch(/lacks entries.*hawser restore.*give up/);
-  expect((await launch({ data: at("snapshot"), ...takingOver })).events).toContain("storeCopied");
+  expect(await serveOnce("snapshot", "c", takingOver)).toBe("a,c");
 });
 
 test("a start script takes over only under the recorded name", async () => {
@@ -343,17 +347,32 @@ test("a restore that fails at its last file has not taken over", async () => {
   expect(readdirSync(at("archive/owner"))).toEqual(["000001"]);
 });
 
-test("a deployment without a name is told to add one, which then needs no takeover", async () => {
-  const started = await launch({ data: at("data"), ...UNNAMED });
-  await ship(started, "a");
-  await started.stop();
-  expect(started.events).toContain("backupOwnerMissing");
-  expect(existsSync(at("archive/owner"))).toBe(false);
-  copy("data", "clone");
-  for (const data of ["empty", "clone"]) await refused(data, "ERR_ARCHIVE_NOT_OWNED", STAGING);
-  await serveOnce("data", "b");
-  await serveOnce("data", "c");
-  expect(readdirSync(at("archive/owner"))).toEqual(["000001"]);
+test("a deployment's first name needs no takeover, but only the store that serves can set it", async () => {
+  await serveOnce("data", "a", UNNAMED);
+  await restore(at("archive"), "--data", at("drill"));
+  for (const data of ["empty", "drill"]) await refused(data, "ERR_ARCHIVE_NOT_OWNED", STAGING);
+  for (const command of "bc") await serveOnce("data", command);
+  expect(readdirSync(at("archive/owner"))).toEqual(["000001", "000002"]);
+  await refused("data", "ERR_ARCHIVE_NOT_OWNED", UNNAMED);
+});
+
+test.each(["has", "lacks"])(
+  "a restored copy with the default name stays out of an archive that %s a record",
+  async (way) => {
+    await serveOnce("data", "real", UNNAMED);
+    // Releases up to 0.5.0 wrote none without a name.
+    if (way === "lacks") rmSync(at("archive/owner"), { recursive: true });
+    await restore(at("archive"), "--data", at("drill"));
+    await refused("drill", "ERR_ARCHIVE_NOT_OWNED", UNNAMED);
+    await refused("empty", "ERR_STORE_OUTDATED", UNNAMED);
+    expect(await serveOnce("data", "more", UNNAMED)).toBe("real,more");
+    expect(await restored()).toBe("real,more");
+  },
+);
+
+test("a server restores itself only under a name", async () => {
+  const { message } = await refused("empty", "ERR_INVALID_ARGUMENT", { backupOwner: undefined });
+  expect(message).toContain("needs settings.backupOwner");
 });
 
 test("a damaged record fails the verification, and the owner replaces it", async () => {
@@ -409,21 +428,6 @@ describeWithEtcd("a cluster", () => {
     return (member: "a" | "b", more = {}) => launch({ etcd, members, member, address: addresses[member], ...more });
   }
 
-  test("without a name goes on serving after a test has taken its archive", async () => {
-    const join = await newCluster();
-    const [leader, follower] = [await join("a", UNNAMED), await join("b", UNNAMED)];
-    await ship(leader, "a");
-    // One more upload of this leader would make its history live again.
-    await until(() => leader.server.status().continuousBackup?.ageMs === 0);
-    Object.assign(limits, { archiveEveryMs: 3_600_000 });
-    await restore(at("archive"), "--data", at("drill"));
-    const drill = await launch({ data: at("drill"), ...UNNAMED });
-    await until(() => drill.events.includes("backupBegan"));
-    await leader.server.moveLeadership();
-    await expect.poll(() => follower.server.status().continuousBackup?.problem).toContain("If that store was a test");
-    expect(follower.server.status().phase).toBe("serving");
-  });
-
   test("gets its name in a rolling restart, and no member serves after a takeover", async () => {
     Object.assign(limits, { archiveLookMs: 20 });
     const join = await newCluster();
@@ -432,9 +436,6 @@ describeWithEtcd("a cluster", () => {
     const named = await join("b");
     await unnamed.server.moveLeadership();
     await ship(named, "b");
-    await named.server.moveLeadership();
-    await expect.poll(() => unnamed.server.status().continuousBackup?.problem).toContain("no BACKUP_OWNER");
-    expect(unnamed.server.status().phase).toBe("serving");
     await unnamed.stop();
     await until(() => named.server.leadership.role === "leader");
     await ship(named, "c");

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { limits, type ServerOptions, type ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, vi } from "vitest";
@@ -82,6 +82,13 @@ export async function restored(...args: string[]): Promise<string> {
     saying(0, "The store has the state after entry"),
   );
   return commandsIn("restored");
+}
+
+/** Runs the first command that a message prints. */
+export async function paste(message: string): Promise<void> {
+  const [, from, to, args = ""] = /`(?:mv (\S+) (\S+) && )?hawser restore (.*?)`/.exec(message) ?? [];
+  if (from !== undefined && to !== undefined) renameSync(from, to);
+  expect(await restore(...args.split(" "))).toMatchObject({ code: 0 });
 }
 
 /** Moves the wall clock. Returns a function that moves it to another distance from the true time. */

@@ -90,21 +90,6 @@ test("a store that has lost its log never starts empty, and keeps its rows", asy
   expect(checkpointsIn(directory)).toEqual(expect.arrayContaining(before));
 });
 
-test("a running server's copy that is put back after its stop counts as a copy once the newer rows are moved away", async () => {
-  const { directory } = await filled();
-  const second = await startLedger(directory);
-  const older = newDirectory();
-  // Like rsync, this leaves the unchanged home mark alone.
-  cpSync(directory, older, { recursive: true, filter: (path) => !/^home-|\.sock$/.test(basename(path)) });
-  await second.add(1);
-  await second.stop();
-  const [newer = ""] = checkpointsIn(directory);
-  cpSync(older, directory, { recursive: true });
-  await expect(startLedger(directory)).rejects.toThrow(`move ${newer} away`);
-  rmSync(newer, { recursive: true });
-  expect((await startLedger(directory)).reports).toContainEqual(expect.objectContaining({ type: "storeCopied" }));
-});
-
 test("an older copy over the directory is refused at every start, until the newer rows are moved away", async () => {
   const { directory } = await filled();
   const older = newDirectory();

@@ -95,9 +95,6 @@ test("a write that fails although the disk shows room leaves the store as it was
   expect(namesIn(directory)).toEqual(["data.mdb", "lock.mdb"]);
 });
 
-/** The mark by which a server tells a copy is left out, because a compaction does not touch it. */
 function namesIn(directory: string): readonly string[] {
-  return readdirSync(directory)
-    .filter((name) => !name.startsWith("home-"))
-    .sort();
+  return readdirSync(directory).sort();
 }

@@ -4,7 +4,7 @@ import { connect, type WorkAttempt } from "hawser/client";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { mail } from "../support/club.ts";
 import { post } from "../support/post.ts";
-import { moveWallClock, undetectableCopy } from "../support/undetectable-copy.ts";
+import { copyOfStore, moveWallClock } from "../support/store-copy.ts";
 import { built, combining, type PostOffice, SENT, startPostOffice, withJobs } from "./post-office.ts";
 import { workerKinds } from "./worker-kinds.ts";
 
@@ -31,7 +31,7 @@ async function twoEpochs(): Promise<string> {
 test("copies that run at once agree on the keys of stored jobs, and give new jobs different keys, whatever the worker", async () => {
   const directory = await twoEpochs();
   const start = async () => {
-    const office = await startPostOffice(jobs, { directory: undetectableCopy(directory) });
+    const office = await startPostOffice(jobs, { directory: copyOfStore(directory) });
     await add(office);
     return office;
   };

@@ -1,5 +1,3 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { Readable } from "node:stream";
 import { connect } from "hawser/client";
 import { restoreBackup } from "hawser/server";
@@ -78,18 +76,14 @@ test("a leader gives a job with its own key to no worker of protocol 3, which wo
   expect([seen, (await (await workerKinds.native(office)).next()).workKey]).toEqual([["usual"], "k"]);
 });
 
-test("a job may have run after an older file of the store was put back", async () => {
+test("a job may have run if it was stored before the start, because the store may be a copy", async () => {
   const directory = newDirectory();
-  const file = join(directory, "data.mdb");
-  const start = () => startPostOffice(withJobs(), { directory });
-  const first = await start();
-  const workId = await first.run(({ work }) => work.add(mail(1)));
-  const mayHaveRun = ({ run }: PostOffice) => run(({ work }) => jobState(work, workId)?.mayHaveRun);
+  const first = await startPostOffice(withJobs(), { directory });
+  const early = await first.run(({ work }) => work.add(mail(1)));
+  const mayHaveRun = ({ run }: PostOffice, workId: number) => run(({ work }) => jobState(work, workId)?.mayHaveRun);
+  expect(await mayHaveRun(first, early)).toBe(false);
   await first.stop();
-  const older = readFileSync(file);
-  const second = await start();
-  expect(await mayHaveRun(second)).toBe(false);
-  await second.stop();
-  writeFileSync(file, older);
-  expect(await mayHaveRun(await start())).toBe(true);
+  const second = await startPostOffice(withJobs(), { directory });
+  const late = await second.run(({ work }) => work.add(mail(2)));
+  expect([await mayHaveRun(second, early), await mayHaveRun(second, late)]).toEqual([true, false]);
 });

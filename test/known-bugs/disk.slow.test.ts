@@ -12,9 +12,9 @@ import { pretendFreeSpace } from "../support/free-space.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
+import { stallSnapshotUploads } from "../support/stalled-uploads.ts";
 import { eventually, until } from "../support/until.ts";
 import { knownBug } from "./known-bug.ts";
-import { stallSnapshotUploads } from "./stalled-uploads.ts";
 
 const MiB = 2 ** 20;
 const schema = `service: shelf

@@ -139,9 +139,6 @@ describe.skipIf(missing.length > 0)("the pages on operations", () => {
     "etcd: Back up etcd": async () => expect(await overHttp("10.0.0.2", "commands/Add", 100)).toBe(117),
     "recovery: Restore etcd": async () => {
       expect(await overHttp("10.0.0.4", "queries/Read")).toBe(17);
-      expect(machines.linesOf("my-service").filter((line) => line.includes('"storeCopied"'))).toEqual([
-        expect.stringContaining("are skipped"),
-      ]);
       ledger = await startLedger();
     },
     "etcd-failures: When etcd is full": async () => {

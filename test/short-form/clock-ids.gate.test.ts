@@ -6,7 +6,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
-import { moveWallClock, undetectableCopy } from "../support/undetectable-copy.ts";
+import { copyOfStore, moveWallClock } from "../support/store-copy.ts";
 
 const SCHEMA = `service: till
 tables: { sales: { fields: { id: id } } }
@@ -50,7 +50,7 @@ test("ids rise through restarts, a restore, and the same copy started twice", as
   const sales = [await first.sell()];
   await restoreBackup(lmdbEngine({ directory: restored }), Readable.from(first.server.backup()));
   await first.stop();
-  for (const next of [directory, directory, restored, undetectableCopy(directory), undetectableCopy(directory)])
+  for (const next of [directory, directory, restored, copyOfStore(directory), copyOfStore(directory)])
     sales.push(await sellOnce(build, next));
   for (const id of [sales[0]?.id, sales[0]?.workId]) expect(id).toBeGreaterThan(2 ** 41);
   expectRising(sales);
@@ -61,8 +61,8 @@ test("a log in format 5 keeps small ids, and its copy repeats none after the cha
   const sales = [await sellOnce(build, directory, { logFormatMax: 5 })];
   sales.push(await sellOnce(build, directory, { logFormatMax: 5 }));
   expect(sales.map(({ workId }) => workId)).toEqual([1, 2]);
-  const copies = [undetectableCopy(directory), undetectableCopy(directory)];
-  for (const next of [directory, ...copies, undetectableCopy(directory)]) sales.push(await sellOnce(build, next));
+  const copies = [copyOfStore(directory), copyOfStore(directory)];
+  for (const next of [directory, ...copies, copyOfStore(directory)]) sales.push(await sellOnce(build, next));
   expectRising(sales);
 });
 
@@ -73,7 +73,7 @@ test.each([-DAY_MS, -20_000 * DAY_MS, 200_000 * DAY_MS])(
     const before = await sellOnce(build, directory);
     moveWallClock(offMs);
     const ids = new Set<number>();
-    for (let count = 0; count < 3; count++) ids.add((await sellOnce(build, undetectableCopy(directory))).id);
+    for (let count = 0; count < 3; count++) ids.add((await sellOnce(build, copyOfStore(directory))).id);
     expect([...ids].map((id) => id > before.id && Number.isSafeInteger(2 * id))).toEqual([true, true, true]);
   },
 );
@@ -88,13 +88,13 @@ test("a machine that is resumed skips the ids of its pause, and that log replays
   const [resumed, next] = [await sell(), await sell()];
   expect(resumed.id - before.id).toBeGreaterThan(DAY_MS * 999);
   expect(next.id).toBe(resumed.id + 1);
-  expectRising([next, await sellOnce(build, undetectableCopy(directory))]);
+  expectRising([next, await sellOnce(build, copyOfStore(directory))]);
 });
 
 test("an import of a slightly larger key leaves the ids with the clock", async () => {
   const [build, directory] = [await buildTill(), newDirectory()];
   await sellOnce(build, directory);
-  const copy = undetectableCopy(directory);
+  const copy = copyOfStore(directory);
   const { server, sell } = await start(build, directory);
   const id = (await sell()).id + 500;
   moveWallClock(1_000);

@@ -21,7 +21,7 @@ export interface Entry {
   readonly before: Entry | undefined;
   readonly store: Store;
   readonly program: string;
-  readonly record?: "EndSessions" | "SkipUsedIds" | undefined;
+  readonly record?: "EndSessions" | undefined;
 }
 
 export interface Store {
@@ -120,7 +120,7 @@ export class ArchiveModel {
       ...(!oneStore && {
         restore: () => this.#replace(this.pick(this.uploads.flatMap(({ entries }) => entries)), "EndSessions"),
         restoreFile: () => this.#replace(this.pick(this.entries), "EndSessions", 100_000_000 * this.#epochs),
-        copy: () => this.#replace(this.service.last, "SkipUsedIds"),
+        copy: async () => (this.service = await this.#startFrom(this.service.last, undefined)),
       }),
       retain: () => this.#retain(),
       ...(clocks && { clock: () => this.#shiftClock() }),
@@ -185,21 +185,17 @@ export class ArchiveModel {
     const epochs = starts.map(({ epoch, index }) => ({ epoch, index }));
     const history = { index: store.last?.index ?? 0, epochs, restoreIndex: lastWith("EndSessions") };
     const writer = store.epoch.toString(16).padStart(12, "0");
-    const copyIndex = lastWith("SkipUsedIds") > store.loadedIndex ? lastWith("SkipUsedIds") : 0;
     const code = { version: 1, keyId: this.key, program: this.#program };
     const chain = chainOf((view.lastChain?.number ?? 0) + 1, this.#now, STORE_ID, writer);
     const log = { appliedAfter: store.loadedIndex, queuedAfter: (store.queue[0]?.index ?? history.index + 1) - 1 };
-    const leader = { writer, cause, atUnixMs: this.#now, history, copyIndex, code };
-    const unnamed = {
-      deployment: undefined,
-      admittedUnder: undefined,
-      isRestorePending: false,
-      kind: { place: "directory", isOnDisk: false } as const,
-      isCopy: false,
-    };
-    const candidate = { ...unnamed, storeId: STORE_ID, history, writer, newestUnixMs: this.#now };
+    const leader = { writer, cause, atUnixMs: this.#now, history, code };
+    // The operator lets each restored store take over.
+    const admitted = { deployment: "production", admittedUnder: view.record, isRestorePending: false };
+    const candidate = { ...admitted, storeId: STORE_ID, history, writer, newestUnixMs: this.#now };
     const objection = objectionTo(candidate, view);
-    if (objection !== undefined) throw refusalOf(objection, candidate, view, archive.address);
+    const place = { archive: archive.address, directory: "data", clusterFlags: undefined };
+    if (objection !== undefined)
+      throw refusalOf(objection, candidate, view, { ...place, isCluster: false, isOnDisk: false });
     return openingOf(view.tree, chain, leader, this.#faults.noReuse ? undefined : log);
   }
 
@@ -276,7 +272,7 @@ export class ArchiveModel {
     const { index } = this.service.last as Entry;
     if (this.openings.some(({ origin }) => origin.cause === "First" && origin.index === index))
       await this.#serve(this.service);
-    this.rival = await this.#startFrom(this.service.last, this.pick([undefined, "SkipUsedIds", "EndSessions"]));
+    this.rival = await this.#startFrom(this.service.last, this.pick([undefined, undefined, "EndSessions"]));
     await this.#serve(this.rival);
     this.#now += 2_000;
     if (this.#random() < 0.5) await this.#serve(this.service);

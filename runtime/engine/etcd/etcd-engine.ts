@@ -19,7 +19,6 @@ import {
   type SnapshotRef,
   type StateHome,
   type StorageMarks,
-  type StoreHome,
   UnavailableError,
 } from "../consensus.ts";
 import { checkSnapshot, payloadProblem } from "../engine-arguments.ts";
@@ -49,7 +48,7 @@ import type { SnapshotFile } from "./store/copy-records.ts";
 import { StoreKeys } from "./store/store-keys.ts";
 import { copiesOf, goneIndexOf, type SeenCopy, StoreTransactions, viewOf } from "./store/store-transactions.ts";
 import { unavailable } from "./store/unavailable.ts";
-import { type CheckedStore, checkStore, homeOf } from "./store-check.ts";
+import { type CheckedStore, checkStore } from "./store-check.ts";
 import { storedMarks, storedNotes, storedQueryNotes } from "./stored-notes.ts";
 
 /**
@@ -107,7 +106,6 @@ export class EtcdEngine implements ConsensusEngine {
   #lastIndex = 0;
   #snapshotIndex = 0;
   #isSavingSnapshot = false;
-  #wasCopy = false;
   /** The first entry at which the application's state diverged, if any. */
   #wrongIndex: number | undefined;
   /** The error of the last call for the log, if it failed. */
@@ -180,17 +178,8 @@ export class EtcdEngine implements ConsensusEngine {
     return logId && `${logId}/${this.#options.prefix}`;
   }
 
-  get home(): StoreHome {
-    const client = this.#client;
-    return {
-      wasCopy: this.#wasCopy,
-      isCopy: async () => (await homeOf({ client, prefix: this.#options.prefix })) === "other",
-      adoptLocation: async () => {
-        const write = this.#transactions.writeHome(this.#core?.storeId ?? "", client.cluster.id ?? 0);
-        await client.transact(write, limits.etcdAttemptTimeoutMs);
-        this.#wasCopy = false;
-      },
-    };
+  get hasHeardLeader(): boolean {
+    return this.#core?.hasHeardAnyLeader === true;
   }
 
   get savesOnEveryMember(): boolean {
@@ -308,13 +297,13 @@ export class EtcdEngine implements ConsensusEngine {
         firstPayload: this.#options.mustExist ? undefined : this.#application?.firstPayload,
       });
       const { memberId, prefix, electionTimeoutMs, snapshots, mustExist } = this.#options;
-      this.#wasCopy = checked.home === "other";
       if (snapshots !== undefined) this.#own = await this.#openOwn(snapshots);
       // Only members with their own snapshots can choose where to start. If etcd fails here, the member's start reports the
       // failure.
       const refusedIndex = snapshots && (await this.#application?.refusedIndex?.().catch(() => 0));
       if (this.#stopping !== undefined) throw new UnavailableError("the engine was stopped before it had started");
       this.#survey.start(checked.statuses);
+      const mayLead = this.#application?.mayLead;
       this.#core = new EtcdCore({
         memberId,
         hosts: () => this.#application?.members?.() ?? NOBODY,
@@ -324,6 +313,7 @@ export class EtcdEngine implements ConsensusEngine {
         newStoreId: randomUUID,
         mustExist,
         refusedIndex,
+        isHeldBack: mayLead !== undefined,
         random: Math.random,
         snapshots: this.#own?.known,
       });
@@ -331,6 +321,7 @@ export class EtcdEngine implements ConsensusEngine {
         this.#started = { resolve, reject };
         this.#step({ type: "start" });
       });
+      void mayLead?.then(() => this.#step({ type: "mayLead" }));
       void this.#noteHome(checked);
     } catch (error) {
       this.#state = "failed";
@@ -341,8 +332,8 @@ export class EtcdEngine implements ConsensusEngine {
   }
 
   /**
-   * Records which etcd cluster holds the store, so that a later start can recognize a copy. If that fails, the next start
-   * records it.
+   * Records which etcd cluster holds the store, so that a later start notices endpoints that lead to two stores. If that
+   * fails, the next start records it.
    */
   async #noteHome({ home }: CheckedStore): Promise<void> {
     if (home === "this" || !this.#isAlive()) return;
@@ -351,10 +342,9 @@ export class EtcdEngine implements ConsensusEngine {
         "the store was copied from another cluster of etcd. That is right after a restore of etcd. If the original " +
           "still runs, stop this server and correct its endpoints",
       );
-      // The store counts as a copy until its leader has skipped the original's ids, so the application adopts the location.
-      if (this.#application?.watchesHome) return;
     }
-    await this.home.adoptLocation().catch(ignoreHandledElsewhere);
+    const write = this.#transactions.writeHome(this.#core?.storeId ?? "", this.#client.cluster.id ?? 0);
+    await this.#client.transact(write, limits.etcdAttemptTimeoutMs).catch(ignoreHandledElsewhere);
   }
 
   async #shutDown(): Promise<void> {
@@ -420,7 +410,9 @@ export class EtcdEngine implements ConsensusEngine {
 
   /** `index`: the first entry that the application cannot reach because of the error. */
   #loadFailed(index: number, error: unknown): void {
-    this.#step(needsOtherCode(error) ? { type: "refused", index, error } : { type: "broken", error: errorOf(error) });
+    this.#step(
+      needsLaterSnapshot(error) ? { type: "refused", index, error } : { type: "broken", error: errorOf(error) },
+    );
   }
 
   #apply(entry: Entry): void | Promise<void> {
@@ -799,11 +791,13 @@ function replacedCluster(endpoints: readonly string[]): EngineError {
   return new EngineError("ERR_STORE_REPLACED", `${problem}. ${advice}`);
 }
 
-/** Whether an entry or a snapshot is intact, but belongs to another release of the service or of hawser. */
-function needsOtherCode(error: unknown): error is EngineError {
-  return (
-    error instanceof EngineError && (error.code === "ERR_STATE_MACHINE_VERSION" || error.code === "ERR_STORE_VERSION")
-  );
+/**
+ * Whether an entry or a snapshot is intact, but belongs to another release of the service or of hawser, or only stands for the
+ * snapshot of a restore.
+ */
+function needsLaterSnapshot(error: unknown): error is EngineError {
+  const codes = ["ERR_STATE_MACHINE_VERSION", "ERR_STORE_VERSION", "ERR_RESTORE_UNFINISHED"];
+  return error instanceof EngineError && codes.includes(error.code);
 }
 
 function errorOf(error: unknown): Error {

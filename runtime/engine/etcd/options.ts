@@ -10,6 +10,7 @@ import { leavesMachineInClearText } from "../../shell/clear-text.ts";
 import { withPort } from "./client/addresses.ts";
 import type { EtcdClientOptions, EtcdTls } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
+import { DEFAULT_PREFIX } from "./store/store-keys.ts";
 
 /** Options of `etcdEngine`. */
 export interface EtcdEngineOptions {
@@ -167,7 +168,7 @@ export function checkEtcdEngineOptions(options: EtcdEngineOptions): CheckedEtcdE
   return {
     client: { endpoints, tls, user },
     memberId: checkMemberId(options.memberId),
-    prefix: checkPrefix(options.prefix ?? "hawser/"),
+    prefix: checkPrefix(options.prefix ?? DEFAULT_PREFIX),
     electionTimeoutMs: checkElectionTimeout(options.electionTimeoutMs),
     storageQuotaBytes: count("storageQuotaBytes", options.storageQuotaBytes, limits.etcdStorageQuotaBytes),
     snapshots: options.snapshots && checkSnapshots(options.snapshots, tls),

@@ -82,7 +82,7 @@ async function createStore({ client, prefix, firstPayload }: StoreCheck): Promis
   await client.transact(transactions.create(storeId, undefined, firstPayload), limits.etcdRequestTimeoutMs);
 }
 
-export async function homeOf({ client, prefix }: Pick<StoreCheck, "client" | "prefix">): Promise<CheckedStore["home"]> {
+async function homeOf({ client, prefix }: Pick<StoreCheck, "client" | "prefix">): Promise<CheckedStore["home"]> {
   const transactions = new StoreTransactions(new StoreKeys(prefix));
   const [home] = pageOf(await client.transact(transactions.readHome(), limits.etcdRequestTimeoutMs));
   if (home === undefined) return "none";

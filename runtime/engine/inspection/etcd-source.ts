@@ -49,6 +49,18 @@ export function promisedDigest({ memberId, ...options }: EtcdEngineOptions): Pro
   });
 }
 
+/** Stores a member's offer for a restore, and resolves with those of all members. Throws like `openEtcdSource`. */
+export function exchangeOffers(
+  { memberId, ...options }: EtcdEngineOptions,
+  offer: Uint8Array,
+): Promise<ReadonlyMap<string, Uint8Array>> {
+  return withReader(options, async (reader) => {
+    const offers = await reader.exchangeOffers(memberId, offer);
+    reader.close();
+    return offers;
+  });
+}
+
 /** Lets a stopped member promise another file with the same state. Throws like `openEtcdSource`. */
 export function replacePromise(
   { memberId, ...options }: EtcdEngineOptions,
@@ -155,6 +167,12 @@ class Reader {
     if (own?.record.type !== "copy" || own.record.digest !== former.digest) return false;
     const write = this.#transactions.writeCopy(storeId, memberId, own.revision, { ...own.record, ...fresh });
     return (await this.#ask(write)).succeeded;
+  }
+
+  async exchangeOffers(memberId: string, offer: Uint8Array): Promise<ReadonlyMap<string, Uint8Array>> {
+    await this.#ask(this.#transactions.postOffer(memberId, offer));
+    const offers = pageOf(await this.#ask(this.#transactions.readOffers()));
+    return new Map(offers.map(({ key, value }) => [this.#transactions.keys.authorOf(key), value]));
   }
 
   async *keptFrames(name: string): AsyncIterable<Uint8Array> {

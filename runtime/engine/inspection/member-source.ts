@@ -126,33 +126,25 @@ async function openSnapshot({ path, manifest }: FoundSnapshot): Promise<MemberSo
   }
 }
 
-/** A member keeps the files of its former stores, whose indexes say nothing about which state is newer. */
+/** A member keeps the files of its former stores, whose indexes and times cannot show which one has served last. */
 async function newestIn(directory: string): Promise<FoundSnapshot> {
   const names = (await readdir(directory)).filter(isManifest);
   const found = await Promise.all(names.map((name) => readManifest(join(directory, name))));
   const stores = new Set(found.map(({ manifest }) => manifest?.storeId));
   const [newest] = found.sort((a, b) => (b.manifest?.index ?? 0) - (a.manifest?.index ?? 0));
   if (newest !== undefined && stores.size === 1) return newest;
-  // With several stores, one is chosen only if it provably succeeds all others. Otherwise the operator must name a
-  // file.
   const heads = await snapshotHeadsIn(directory);
-  const lastOfEach = [...stores].map((storeId) => found.find(({ manifest }) => manifest?.storeId === storeId));
-  const ends = lastOfEach.map((last) => heads.find(({ path }) => path === last?.path));
-  const successor = ends.find((end) => ends.every((other) => end && other && (end === other || succeeds(end, other))));
-  if (successor !== undefined) return readManifest(successor.path);
-  const choices = found.map(({ path, manifest }) => `${path}${manifest === undefined ? " (damaged)" : ""}`);
+  const choices = found.map(({ path, manifest }) => {
+    const head = heads.find((candidate) => candidate.path === path);
+    if (head === undefined) return `${path}${manifest === undefined ? " (damaged)" : ""}`;
+    return `${path} (entry ${head.history.index} of ${new Date(head.atUnixMs).toJSON()})`;
+  });
   const reason = stores.has(undefined) ? "a damaged manifest" : "snapshots of several stores";
-  const advice = "Give one of these files instead; hawser restore FILE --check shows its time";
+  const advice = "Give one of these files instead";
   throw new EngineError(
     "ERR_DATA_DIRECTORY_UNUSABLE",
     `${directory} has ${reason}, so the newest state is unknown. ${advice}: ${choices.join(", ")}`,
   );
-}
-
-/** Whether a store of the same service was restored later than another. The time shows if the former one has served again. */
-function succeeds(own: SnapshotHead, other: SnapshotHead): boolean {
-  const isSameService = own.storeId !== undefined && own.storeId === other.storeId;
-  return isSameService && own.history.restoreIndex > other.history.restoreIndex && own.atUnixMs >= other.atUnixMs;
 }
 
 async function readManifest(path: string): Promise<FoundSnapshot> {

@@ -2,7 +2,6 @@ import { resolve } from "node:path";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import type { ConsensusEngine } from "../consensus.ts";
 import { SingleMemberEngine } from "../single-member-engine.ts";
-import { HomeMark } from "./home-mark.ts";
 import { LmdbStore } from "./lmdb-store.ts";
 import { DirectoryDisk } from "./write-ahead-disk.ts";
 import { WriteAheadStore } from "./write-ahead-store.ts";
@@ -56,9 +55,6 @@ export function lmdbEngine(options: LmdbEngineOptions): ConsensusEngine {
     throw wrongOption("mustExist", `must be true or false, not ${JSON.stringify(mustExist)}`);
   }
   const path = resolve(directory);
-  const home = new HomeMark(path);
-  const store = new WriteAheadStore(new LmdbStore(path, mustExist), new DirectoryDisk(path), async () =>
-    home.markAsCopy(),
-  );
-  return new SingleMemberEngine(store, home);
+  const store = new WriteAheadStore(new LmdbStore(path, mustExist), new DirectoryDisk(path));
+  return new SingleMemberEngine(store, path);
 }

@@ -45,7 +45,6 @@ export class WriteAheadStore implements LogStore {
   readonly #store: SettledStore;
   readonly #disk: WriteAheadDisk;
   readonly #directory: DirectoryWatch;
-  readonly #onOlderCopy: (() => Promise<void>) | undefined;
   #listener: StoreListener | undefined;
   #space: SpaceWatch | undefined;
   /**
@@ -78,9 +77,7 @@ export class WriteAheadStore implements LogStore {
   #failure: StoreWriteError | undefined;
   #closing: Promise<void> | undefined;
 
-  /** `onOlderCopy` is awaited before the files are removed that show the store to be an older copy. */
-  constructor(store: SettledStore, disk: WriteAheadDisk, onOlderCopy?: () => Promise<void>) {
-    this.#onOlderCopy = onOlderCopy;
+  constructor(store: SettledStore, disk: WriteAheadDisk) {
     this.#store = store;
     this.#disk = disk;
     this.#directory = new DirectoryWatch(disk.directory);
@@ -115,7 +112,6 @@ export class WriteAheadStore implements LogStore {
     // The former process may have written until now.
     await this.#recover(await this.#store.claim(term, first));
     for (const id of found) if (!this.#store.writeAheadFiles.includes(id)) this.#obsolete.add(id);
-    if (await this.#hasNewerLeftover()) await this.#onOlderCopy?.();
     await this.#secureRecovered();
     this.#timer = setInterval(() => this.#check(), lmdbLimits.diskCheckIntervalMs).unref();
     if (term === 1) this.#listener?.onReport({ type: "storeCreated", place: this.#disk.directory });
@@ -171,22 +167,6 @@ export class WriteAheadStore implements LogStore {
     // second reading finds too is damage.
     const gapIn = (await this.#readUpToGap()) && (await this.#readUpToGap());
     if (gapIn !== undefined) throw corrupt(this.#disk.pathOf(gapIn), `entry ${this.#lastIndex + 1} is missing`);
-  }
-
-  /** Whether a file that the store does not name may have entries beyond the log, because a copy was written over the directory. */
-  async #hasNewerLeftover(): Promise<boolean> {
-    for (const id of this.#obsolete) {
-      try {
-        const entries = new WriteAheadContent(id).entriesOf(await this.#disk.read(id));
-        // The very next entry may be one that a replaced process has written, and never answered.
-        if (entries.some(({ index }) => index > this.#lastIndex + 1)) return true;
-      } catch (error) {
-        // A crash may have left the file incomplete. But one that cannot be read may have such entries, and skipping ids
-        // loses nothing.
-        if (isUnreadableFile(error)) return true;
-      }
-    }
-    return false;
   }
 
   /** Takes the entries that follow the newest known one. Returns the file in which the next one is missing, if any. */
@@ -609,11 +589,6 @@ function storeCanDoWithout(error: unknown): boolean {
   const { cause } = error;
   const hasMetFullDisk = error.lacksSpace && cause instanceof Error && "syscall" in cause && cause.syscall !== "open";
   return !hasMetFullDisk && errorCodeOf(cause) !== "EDQUOT";
-}
-
-function isUnreadableFile(error: unknown): boolean {
-  const code = errorCodeOf(error);
-  return error instanceof Error && "syscall" in error && code !== "ENOENT" && code !== "EISDIR";
 }
 
 /** Ignores an error that is handled elsewhere. */

@@ -1,3 +1,4 @@
+import type { OwnedArchive } from "../../../generated/log/messages.ts";
 import { activeVersionOf } from "../replicated/machine-versions.ts";
 import type { AppliedEntry } from "../replicated/replicated-state.ts";
 import type { VersionBuild } from "../replicated/version-builds.ts";
@@ -118,9 +119,14 @@ export class MemberCore {
     return snapshots.isRestoring || phase === "stopped" || (phase === "starting" && !leadership.isReady);
   }
 
-  /** Whether this member leads a copied or restored store, whose log may not yet say so. */
+  /** Whether this member leads a restored store, whose log may not yet say so. */
   get isAdoptingStore(): boolean {
     return this.#parts.leadership.isAdoptingStore;
+  }
+
+  /** Whether this member leads a new or restored store, which serves once its archive has a snapshot. */
+  get awaitsArchive(): boolean {
+    return this.#parts.leadership.awaitsArchive;
   }
 
   /** Whether the leader has yet to activate a version that this code has. Until then no call is answered. */
@@ -204,6 +210,8 @@ export class MemberCore {
     const { member, commits, snapshots, time } = this.#parts;
     switch (event.type) {
       case "entry":
+        // The entry was written after this member had loaded the store, so the log has the record of the service's start.
+        if (member.phase !== "starting" || member.isLeader) this.#parts.entries.storeRecords.isStart = false;
         this.#applier.apply(event.entry, event.byteLength);
         return;
       case "settled":
@@ -238,6 +246,9 @@ export class MemberCore {
       case "snapshotWanted":
         snapshots.request();
         return;
+      case "archived":
+        this.#archived(event.archive);
+        return;
       case "indexAdvanced":
         snapshots.requestAfterEntry(this.#parts.leadership.isReady);
         return;
@@ -262,6 +273,13 @@ export class MemberCore {
       default:
         this.#passOn(event);
     }
+  }
+
+  #archived(archive: OwnedArchive): void {
+    const { member, entries, leadership, commits } = this.#parts;
+    entries.storeRecords.archive = archive;
+    // The callers of a leader that serves may have come and gone already.
+    if (entries.storeRecords.owesArchive && leadership.isReady && member.phase === "serving") commits.wake();
   }
 
   #passOn(event: ServerEvent): void {
@@ -343,12 +361,20 @@ export class MemberCore {
     if (unfit !== undefined) member.fail(unfit);
     // A leader with notes does not wait until it is ready, because its roll call may need members that are started
     // after it.
-    if (!notes.isShared) yield* until(() => !leadership.isPreparing || member.isStopping);
-    if (member.isStopping) throw member.failure ?? new UnavailableError("the server was stopped before it had started");
+    const isPrepared = () => notes.isShared || !leadership.isPreparing;
+    // The upload of the first snapshot makes calls, which need the phase `serving`.
+    yield* this.#startWaits(() => isPrepared() || leadership.awaitsArchive);
     member.phase = "serving";
     time.clock.loaded(...member.options.clocks());
     notes.post();
+    yield* this.#startWaits(isPrepared);
     return undefined;
+  }
+
+  *#startWaits(isDone: () => boolean): Procedure {
+    const member = this.#member;
+    yield* until(() => isDone() || member.isStopping);
+    if (member.isStopping) throw member.failure ?? new UnavailableError("the server was stopped before it had started");
   }
 
   *#adoptFormat(keepsBackup: boolean): Procedure<Answers["adoptFormat"]> {

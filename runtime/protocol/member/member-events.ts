@@ -1,4 +1,4 @@
-import type { JobDecisions, LogEntry, LogRecord } from "../../../generated/log/messages.ts";
+import type { JobDecisions, LogEntry, LogRecord, OwnedArchive } from "../../../generated/log/messages.ts";
 import type { MemberId, QueryFailure, SessionId } from "../../../generated/protocol/messages.ts";
 import type { ZoneRules } from "../../../generated/tables/messages.ts";
 import type { LogFormat } from "../replicated/log-formats.ts";
@@ -43,9 +43,9 @@ export interface MemberOptions extends MemberState {
     readonly keepsStates?: boolean;
     /** Whether a change of version would otherwise destroy the only lasting copy of the state. */
     readonly needsKeptStates?: boolean;
-    /** Whether the store was a copy when this member opened it. */
-    readonly wasCopy?: () => boolean;
   };
+  /** Whether the leader uploads a continuous backup. */
+  readonly hasArchive?: boolean;
   /** Reads the wall clock, and a monotonic clock that also counts the time for which the machine was suspended. */
   readonly clocks: () => [wallUnixMs: number, now: number];
   /** Creates a random number from 1 to 2 ** 48. */
@@ -113,6 +113,8 @@ export type MemberEvent =
   | { readonly type: "restored"; readonly engineIndex: number }
   /** The engine asks for a snapshot although none is due. */
   | { readonly type: "snapshotWanted" }
+  /** The archive has recorded this leader's store as its owner. */
+  | { readonly type: "archived"; readonly archive: OwnedArchive }
   /** The build of an index has made progress that a checkpoint should keep. */
   | { readonly type: "indexAdvanced" }
   /** The state machine has returned all of its state, for a snapshot or a copy. */
@@ -257,8 +259,8 @@ export type MemberRequest =
   | { readonly type: "handOver"; readonly timeoutMs: number }
   | { readonly type: "invite"; readonly memberId: MemberId; readonly timeoutMs: number }
   | { readonly type: "closeListener" }
-  | { readonly type: "isCopy" }
-  | { readonly type: "adoptLocation" }
+  /** Ends when the continuous backup has a snapshot that this leader's entries continue. */
+  | { readonly type: "archiveState" }
   /** Build the indexes that a change between these versions needs. The core does any rest at once. */
   | { readonly type: "completeIndexes"; readonly from: number; readonly to: number }
   /** Advance the build until it is over, while other events go on. The core does any rest at once. */
@@ -277,7 +279,6 @@ export interface KeptChange {
 export interface Results {
   readonly append: { readonly index: number };
   readonly readNotes: ReadonlyMap<MemberId, Uint8Array>;
-  readonly isCopy: boolean;
   readonly keepState: string;
   readonly handOver: MemberId | undefined;
   readonly invite: MemberId | undefined;

@@ -1,4 +1,4 @@
-import type { EpochStart, KeyRollback, SnapshotRecord } from "../../../generated/log/messages.ts";
+import type { EpochStart, KeyRollback, OwnedArchive, SnapshotRecord } from "../../../generated/log/messages.ts";
 import { EPOCHS_MAX } from "../shared/history.ts";
 import { hasCursorSecret, hasFormatRecord, hasServiceState } from "./format-features.ts";
 import { formatOfSnapshot, type LogFormat, newestLogFormat } from "./log-formats.ts";
@@ -33,6 +33,10 @@ export class ServiceState {
   keyRollback: KeyRollback | undefined;
   /** @internal Encrypts the cursors of pages. It never changes once it is set. */
   cursorSecret: Uint8Array | undefined;
+  /** @internal Lets a start tell an archive that is not mounted, or has lost its files, from a new one. */
+  archive: OwnedArchive | undefined;
+  /** @internal Whether the store is new or restored, and no session has begun since. */
+  isUnserved = false;
   readonly checks: OutcomeChecks = new OutcomeChecks();
   /**
    * The log format, which selects the rules for applying entries. The first entry in a later format ends format 1, and
@@ -145,6 +149,8 @@ export class ServiceState {
       ...(hasFormatRecord(this.format) && { format: this.format }),
       ...(this.keyRollback && { keyRollback: this.keyRollback }),
       ...(this.cursorSecret && { cursorSecret: this.cursorSecret }),
+      ...(this.archive && { archive: this.archive }),
+      ...(this.isUnserved && { isUnserved: true }),
     };
   }
 
@@ -162,6 +168,8 @@ export class ServiceState {
     this.keyMarks = from && to && version ? [from, to, version] : undefined;
     this.keyRollback = record?.keyRollback;
     this.cursorSecret = record?.cursorSecret && new Uint8Array(record.cursorSecret);
+    this.archive = record?.archive;
+    this.isUnserved = record?.isUnserved ?? false;
     this.checks.restore(record?.checkedIndex ?? 0, record?.unchecked ?? []);
   }
 }

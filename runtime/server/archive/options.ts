@@ -2,6 +2,8 @@ import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { checkKeys, count, text } from "../../shell/check-options.ts";
 import { Archive } from "./archive.ts";
+import { UNNAMED } from "./history/ownership.ts";
+import type { ClusterFlags } from "./restore-advice.ts";
 
 /** Where a leader uploads its snapshots and its log. `hawser restore` reads them. */
 export interface ContinuousBackupOptions {
@@ -19,11 +21,13 @@ export interface ContinuousBackupOptions {
   readonly allowSameDisk?: boolean | undefined;
   /**
    * The name of this deployment, which is the same for all members, and which no copy may have. The archive records it with the
-   * store, and other deployments and restores must then take over explicitly. Default: any restored store takes over.
+   * store, and other deployments and restores must take over explicitly. Default: `unnamed`, which any name may replace.
    */
   readonly owner?: string | undefined;
   /** The code from `ERR_STORE_OUTDATED` or `ERR_ARCHIVE_NOT_OWNED`, which makes this store the service. It works once. */
   readonly takeOver?: string | undefined;
+  /** @internal The flags with which `hawser restore` reaches this member's store in etcd, for the advice of refusals. */
+  readonly clusterFlags?: ClusterFlags | undefined;
 }
 
 export interface CheckedContinuousBackup {
@@ -32,15 +36,16 @@ export interface CheckedContinuousBackup {
   readonly verifyBytesPerSecond: number;
   readonly allowSameDisk: boolean;
   readonly key: string | undefined;
-  readonly owner: string | undefined;
+  readonly owner: string;
   readonly takeOver: string | undefined;
+  readonly clusterFlags: ClusterFlags | undefined;
 }
 
 /** Throws `InvalidArgumentError`. */
 export function checkContinuousBackup(options: ContinuousBackupOptions): CheckedContinuousBackup {
   checkKeys(
     options,
-    ["to", "key", "insecure", "keepDays", "verifyBytesPerSecond", "allowSameDisk", "owner", "takeOver"],
+    ["to", "key", "insecure", "keepDays", "verifyBytesPerSecond", "allowSameDisk", "owner", "takeOver", "clusterFlags"],
     "continuousBackup",
   );
   const { key } = options;
@@ -54,11 +59,20 @@ export function checkContinuousBackup(options: ContinuousBackupOptions): Checked
   const verifyBytesPerSecond = rate === 0 ? 0 : count("continuousBackup.verifyBytesPerSecond", rate, 256 * 1024);
   if (typeof allowSameDisk !== "boolean") throw wrongOption("continuousBackup.allowSameDisk", "must be true or false");
   const to = text("continuousBackup.to", options.to);
-  const owner = options.owner === undefined ? undefined : checkOwner(options.owner);
+  const owner = checkOwner(options.owner ?? UNNAMED);
   const takeOver = options.takeOver === undefined ? undefined : text("continuousBackup.takeOver", options.takeOver);
   try {
     const archive = new Archive(to, key, undefined, options.insecure);
-    return { archive, keepMs, verifyBytesPerSecond, allowSameDisk, key, owner, takeOver };
+    return {
+      archive,
+      keepMs,
+      verifyBytesPerSecond,
+      allowSameDisk,
+      key,
+      owner,
+      takeOver,
+      clusterFlags: options.clusterFlags,
+    };
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
     throw wrongOption("continuousBackup.to", `cannot be used: ${error.message}`);

@@ -1,6 +1,10 @@
+import type { OwnedArchive } from "../../../generated/log/messages.ts";
 import type { ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
+import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { positionOf } from "../../protocol/shared/history.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { withTimeout } from "../../shell/with-timeout.ts";
+import { loggedText } from "../../telemetry/logged-text.ts";
 import { limits } from "../limits.ts";
 import { refuseMissingKey } from "./encryption-check.ts";
 import {
@@ -12,29 +16,25 @@ import {
   type Objection,
   type OwnerRecord,
   objectionTo,
-  type StoreKind,
 } from "./history/ownership.ts";
-import { parentOf } from "./history/succession.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
-import { type OwnershipError, refusalOf, takeOverCode } from "./owner-refusals.ts";
+import { newArchiveCode, type OwnershipError, refusalOf, takeOverCode } from "./owner-refusals.ts";
 import { readView } from "./read-tree.ts";
+import type { StorePlace } from "./restore-advice.ts";
 
 export interface GuardedStore {
   readonly replicated: ReplicatedState;
-  readonly kind: StoreKind;
-  wasCopy(): boolean;
+  readonly place: Omit<StorePlace, "archive" | "clusterFlags">;
+  /** Lets the log record that the store owns this archive. */
+  recorded(archive: OwnedArchive): void;
 }
 
 /** Keeps a server from serving and from writing while its store is not the service of its archive. */
 export class OwnerGuard {
-  /** Whether the start could not read the archive, and the store has not been admitted since. */
-  isUnchecked = false;
   readonly #options: CheckedContinuousBackup;
   readonly #store: GuardedStore;
-  /** The archive as it was before the store was loaded, until the store has passed. */
-  #atStart: ArchiveView | undefined;
   #admittedUnder: OwnerRecord | undefined;
-  #admittedWriter: string | undefined;
+  #asking: Promise<unknown> | undefined;
 
   constructor(options: CheckedContinuousBackup, store: GuardedStore) {
     this.#options = options;
@@ -42,32 +42,33 @@ export class OwnerGuard {
   }
 
   /**
-   * Reads the archive. Call this before the store is loaded, because a running leader adds entries to both. Rejects if the
-   * archive cannot be read in time, and with `InvalidArgumentError` if its key is missing.
+   * Compares the loaded store with the archive. Resolves with `undefined` if it may serve, and otherwise with why that is not
+   * known yet. Rejects like `admit`. `catchUp` resolves with whether the member has applied all committed entries.
    */
-  async readAtStart(): Promise<void> {
-    const { archive } = this.#options;
-    this.isUnchecked = true;
-    // An archive that answers gets more time, because a long one has many files to list.
-    const hasAnswered = (await withTimeout(archive.chains(), limits.archiveStartTimeoutMs)) !== undefined;
-    if (hasAnswered) this.#atStart = await withTimeout(readView(archive), limits.archiveRequestTimeoutMs);
-    if (this.#atStart === undefined) throw new Error(`${archive.name} has not answered in time`);
-    await refuseMissingKey(archive, this.#atStart.tree);
-    this.isUnchecked = false;
-  }
-
-  /** Why the loaded store must not serve. The result is certain only if the member has applied all committed entries. */
-  refusalAtStart(): OwnershipError | undefined {
-    const view = this.#atStart;
+  async compareAtStart(catchUp: () => Promise<boolean>): Promise<string | undefined> {
     // A retired store serves no calls, and its successor has the newer entries.
-    if (view === undefined || this.#store.replicated.service.isRetired) return undefined;
+    if (this.#store.replicated.service.isRetired) return undefined;
+    let view: ArchiveView;
+    try {
+      view = await this.#readInTime();
+    } catch (error) {
+      // The archive has answered, and the settings do not fit it.
+      if (error instanceof InvalidArgumentError) throw error;
+      return unreadArchive(error, this.#store.replicated.appliedIndex === 0);
+    }
+    // A running leader adds entries to the archive too, so an objection counts only if the member does not lag.
+    if (objectionTo(this.#candidate(undefined), view) !== undefined && !(await catchUp()))
+      return "the store differs from its archive, and this member cannot tell whether it only lags. Start the other members";
     const store = this.#candidate(undefined);
     const objection = objectionTo(store, view);
     // A store with a takeover code may start, but counts as admitted only when its leader has passed `admit`.
-    if (objection === undefined) this.#admittedUnder = view.record;
-    else if (!this.#overrules(objection, view)) return refusalOf(objection, store, view, this.#options.archive.address);
-    this.#atStart = undefined;
-    return undefined;
+    if (objection !== undefined) {
+      if (this.#overrules(objection, view)) return undefined;
+      throw this.#refusal(objection, store, view);
+    }
+    const missing = this.#missingArchive(view);
+    if (missing === undefined) this.#admittedUnder = view.record;
+    return missing;
   }
 
   /**
@@ -78,16 +79,16 @@ export class OwnerGuard {
     const { archive, owner: deployment } = this.#options;
     const store = this.#candidate(writer);
     const objection = objectionTo(store, view);
-    if (objection !== undefined && !this.#overrules(objection, view)) throw this.#errorOf(objection, store, view);
+    if (objection !== undefined && !this.#overrules(objection, view)) throw this.#refusal(objection, store, view);
     await refuseMissingKey(archive, view.tree);
-    const { owner } = view.record;
-    const { storeId = "", history } = store;
-    const isRecorded = objection === undefined && owner?.restoreIndex !== undefined && describes(owner, store);
     let { record } = view;
-    if (deployment !== undefined && !isRecorded) {
+    const { owner } = record;
+    const isRecorded = owner?.deployment === deployment && owner.restoreIndex !== undefined && describes(owner, store);
+    if (objection !== undefined || !isRecorded) {
       // An objection that is left here was overruled, so this is a takeover, and the writers of all live histories must
       // stop.
       const deposed = objection === undefined ? (owner?.deposed ?? []) : liveWriters(view.tree);
+      const { storeId = "", history } = store;
       const { restoreIndex } = history;
       record = await archive.replaceOwner(record, {
         deployment,
@@ -98,14 +99,12 @@ export class OwnerGuard {
       });
     }
     this.#admittedUnder = record;
-    this.#admittedWriter = writer;
-    this.isUnchecked = false;
+    if (record.owner !== undefined) this.#store.recorded({ name: archive.name, nonce: record.owner.nonce });
   }
 
   /** Whether a newer record exists. This costs one request, so it can precede each upload. */
-  async hasNewerRecord(): Promise<boolean> {
-    const { archive, owner } = this.#options;
-    return owner !== undefined && archive.hasOwnerRecord((this.#admittedUnder?.number ?? 0) + 1);
+  hasNewerRecord(): Promise<boolean> {
+    return this.#options.archive.hasOwnerRecord((this.#admittedUnder?.number ?? 0) + 1);
   }
 
   /** Whether the record was replaced, lost or damaged. */
@@ -113,22 +112,40 @@ export class OwnerGuard {
     return !isSameRecord(this.#admittedUnder, await this.#options.archive.ownerRecord());
   }
 
+  async #readInTime(): Promise<ArchiveView> {
+    const { archive } = this.#options;
+    // A mount that hangs would lose a thread of the process to each further request.
+    this.#asking ??= archive.chains().finally(() => {
+      this.#asking = undefined;
+    });
+    // Only the first answer has this limit, because a long archive has many files to list.
+    if ((await withTimeout(this.#asking, limits.archiveStartTimeoutMs)) === undefined)
+      throw new Error(`the archive ${archive.name} has not answered in time`);
+    const view = await readView(archive);
+    await refuseMissingKey(archive, view.tree);
+    return view;
+  }
+
+  /** A directory whose disk is not mounted looks like a new archive. Only the store knows that it has had one there. */
+  #missingArchive({ record, tree }: ArchiveView): string | undefined {
+    const { archive, owner, takeOver } = this.#options;
+    const owned = this.#store.replicated.service.archive;
+    if (record.number > 0 || tree.nodes.length > 0 || owned?.name !== archive.name) return undefined;
+    const code = newArchiveCode(owned, owner);
+    if (takeOver === code) return undefined;
+    return `the archive ${archive.name} is empty, although this store has written to it. Mount its disk. If its files are lost, start once with BACKUP_TAKE_OVER=${code}`;
+  }
+
   #overrules(objection: Objection, view: ArchiveView): boolean {
     const { takeOver, owner } = this.#options;
     // The chains of two unrelated stores cannot share an archive.
     if (objection === "otherStore" || objection === "empty") return false;
-    return takeOver !== undefined && takeOver === takeOverCode(view, owner);
+    return takeOver === takeOverCode(view, owner);
   }
 
-  #errorOf(objection: Objection, store: Candidate, view: ArchiveView): Error {
-    const refusal = refusalOf(objection, store, view, this.#options.archive.address);
-    // A member without a name that has passed its start stops only for an explicit takeover, and otherwise only its backup
-    // fails. The other writer may be a test, or this very cluster, which gets its name in a rolling restart.
-    const hasPassedUnnamed = store.deployment === undefined && this.#admittedUnder?.number === 0;
-    const isTakenOver = (view.record.owner?.deposed.length ?? 0) > 0;
-    // A leader that the archive does not know was compared with another one, such as an empty mount point.
-    const hasPassedElsewhere = store.writer === this.#admittedWriter && parentOf(view.tree, store) === undefined;
-    return hasPassedUnnamed && !isTakenOver && !hasPassedElsewhere ? new Error(refusal.message) : refusal;
+  #refusal(objection: Objection, store: Candidate, view: ArchiveView): OwnershipError {
+    const { archive, clusterFlags } = this.#options;
+    return refusalOf(objection, store, view, { ...this.#store.place, archive: archive.address, clusterFlags });
   }
 
   #candidate(writer: string | undefined): Candidate {
@@ -138,11 +155,15 @@ export class OwnerGuard {
       storeId: service.identity?.storeId,
       history,
       newestUnixMs,
-      kind: this.#store.kind,
-      isCopy: this.#store.wasCopy(),
       isRestorePending: service.owedGap !== undefined,
       writer,
       admittedUnder: this.#admittedUnder,
     };
   }
+}
+
+/** What a start says while it waits for an archive that it cannot read. */
+export function unreadArchive(error: unknown, isStoreEmpty: boolean): string {
+  const condition = isStoreEmpty ? "If this is a new service" : "If you know that this store has the newest state";
+  return `${loggedText(textOfThrown(error))}. The start goes on when the archive answers. ${condition}, start with BACKUP_TO=off until then`;
 }

@@ -1,5 +1,6 @@
 /** What an operator reads when a store is not the service of its archive, and the code that overrules it. */
 import { createHash } from "node:crypto";
+import type { OwnedArchive } from "../../../generated/log/messages.ts";
 import { EngineError } from "../../engine/consensus.ts";
 import {
   type ArchiveView,
@@ -7,46 +8,52 @@ import {
   hasAllEntries,
   type Objection,
   type OwnerRecord,
-  type StoreKind,
 } from "./history/ownership.ts";
 import type { Branch, ChainNode } from "./history/tree.ts";
 import { lastFileOf } from "./names.ts";
+import { restoreAdvice, type StorePlace } from "./restore-advice.ts";
 
 /** The store must not serve with this archive. */
-export class OwnershipError extends EngineError {
-  /** Whether the archive has entries that the store lacks. */
-  isBehind = false;
+export class OwnershipError extends EngineError {}
+
+/** The value of `BACKUP_TAKE_OVER`. The next record or chain changes it, so a setting that stays behind does not repeat the takeover. */
+export function takeOverCode({ record, tree }: ArchiveView, deployment: string): string {
+  return codeOf([deployment, record.number, tree.nodes[0]?.chain.name]);
 }
 
-/**
- * The value of `BACKUP_TAKE_OVER`. The next record or chain changes it, so a setting that stays behind does not repeat the
- * takeover. Returns `undefined` for a server without a name, which could not be recorded as the owner.
- */
-export function takeOverCode({ record, tree }: ArchiveView, deployment: string | undefined): string | undefined {
-  if (record.number > 0 && deployment === undefined) return undefined;
-  const facts = JSON.stringify([deployment, record.number, tree.nodes[0]?.chain.name]);
+/** The value of `BACKUP_TAKE_OVER` that lets a store begin its archive anew. The new record has another nonce. */
+export function newArchiveCode({ nonce }: OwnedArchive, deployment: string): string {
+  return codeOf([deployment, nonce]);
+}
+
+function codeOf(facts: readonly unknown[]): string {
   // The prefix keeps YAML from reading the code as a number.
-  return `take-${createHash("sha256").update(facts).digest("hex").slice(0, 12)}`;
+  return `take-${createHash("sha256").update(JSON.stringify(facts)).digest("hex").slice(0, 12)}`;
 }
 
-/** `address` is the archive's, as `hawser restore` takes it. */
-export function refusalOf(objection: Objection, store: Candidate, view: ArchiveView, address: string): OwnershipError {
+export function refusalOf(
+  objection: Objection,
+  store: Candidate,
+  view: ArchiveView,
+  place: StorePlace,
+): OwnershipError {
   const isOutdated = objection === "empty" || objection === "replaced" || objection === "outdated";
-  const message = sentencesOf(objection, store, view, address).join(". ");
-  const error = new OwnershipError(isOutdated ? "ERR_STORE_OUTDATED" : "ERR_ARCHIVE_NOT_OWNED", message);
-  error.isBehind = isOutdated || (objection === "otherDeployment" && lacksEntries(store, view));
-  return error;
+  const message = sentencesOf(objection, store, view, place).join(". ");
+  return new OwnershipError(isOutdated ? "ERR_STORE_OUTDATED" : "ERR_ARCHIVE_NOT_OWNED", message);
 }
 
-function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, address: string): readonly string[] {
+function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, place: StorePlace): readonly string[] {
   const { record, tree } = view;
   const histories = `This store ends with entry ${store.history.index} of ${timeOf(store.newestUnixMs)}, and ${archivedHistory(view)}`;
   // `--take-over` keeps the recorded name, so another deployment takes over at its start.
-  const restore = restoreAdvice(store.kind, view, address, objection !== "otherDeployment");
+  const restore = restoreAdvice(place, view, {
+    isEmpty: store.history.index === 0,
+    takesOver: objection !== "otherDeployment",
+  });
   const takeOver = takeOverAdvice(view, store.deployment);
-  const forArchive = `To continue the archive's history, keep this store aside, ${restore}`;
+  const forArchive = `To continue the archive's history, ${restore}`;
   const forStore = `To continue this store's history, and give up what only the archive has, ${takeOver}`;
-  const forTests = store.kind.place === "directory" ? FOR_COPY : FOR_TEST_CLUSTER;
+  const forTests = place.isCluster ? FOR_TEST_CLUSTER : FOR_COPY;
   switch (objection) {
     case "otherDeployment": {
       const moved = `If the service has moved to this store, ${takeOver}`;
@@ -57,14 +64,14 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
     }
     case "otherStore":
       return [
-        `${address} is the archive of another store, ${tree.nodes[0]?.chain.storeId}`,
+        `${place.archive} is the archive of another store, ${tree.nodes[0]?.chain.storeId}`,
         "Give this server another BACKUP_TO, or none",
         `Only if it is to replace that service, ${restore}`,
       ];
     case "fork":
       // A restore moves the store's index and time forward, so those would make it look newer than it is.
       return [
-        "this store was restored or copied, and has not taken over the archive",
+        "this store was restored, and has not taken over the archive",
         forTests,
         `Otherwise compare the time of its source: ${archivedHistory(view)}`,
         forStore,
@@ -79,27 +86,9 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
       const problem = `the archive has recorded another store, or another state of this one, as its owner at ${timeOf(record.owner?.atUnixMs ?? 0)}`;
       return [problem, histories, forArchive, forStore, forTests];
     }
-    case "outdated": {
-      const mayBeTest = record.number === 0 && tree.live.some((branch) => startOf(branch) !== undefined);
-      return [
-        "this store lacks entries of its archive",
-        histories,
-        ...(mayBeTest ? [MAY_BE_TEST] : []),
-        forArchive,
-        forStore,
-        forTests,
-      ];
-    }
+    case "outdated":
+      return ["this store lacks entries of its archive", histories, forArchive, forStore, forTests];
   }
-}
-
-function restoreAdvice(kind: StoreKind, { tree }: ArchiveView, address: string, takesOver: boolean): string {
-  const { flags, next } = RESTORES[kind.place];
-  const command = [`hawser restore ${quoted(address)}`, flags];
-  if (kind.isOnDisk) command.push("--on-disk");
-  if (tree.live.length > 1) command.push("--chain CHAIN");
-  if (takesOver) command.push("--take-over");
-  return `run ${command.join(" ")}, and ${next}`;
 }
 
 /** A restored store has left the archive's history on purpose, and may still have all of its entries. */
@@ -108,28 +97,23 @@ function lacksEntries(store: Candidate, { tree }: ArchiveView): boolean {
 }
 
 /** The error of an `AUTO_RESTORE` whose deployment is not the recorded one. */
-export function refusedRestore(view: ArchiveView, deployment: string | undefined): OwnershipError {
+export function refusedRestore(view: ArchiveView, deployment: string): OwnershipError {
   return new OwnershipError(
     "ERR_ARCHIVE_NOT_OWNED",
     `the store has no data, and is not restored, because ${ownerProblem(view.record, deployment)}. ${FOR_COPY}, and fill it with hawser restore. If it replaces the lost service, ${takeOverAdvice(view, deployment)}`,
   );
 }
 
-export function ownerProblem({ owner }: OwnerRecord, deployment: string | undefined): string {
+export function ownerProblem({ owner }: OwnerRecord, deployment: string): string {
   if (owner === undefined) return "the archive has no intact record of its owner";
-  if (deployment === undefined)
-    return `the archive belongs to the deployment ${owner.deployment}, and this server has no BACKUP_OWNER`;
   return `the archive belongs to the deployment ${owner.deployment}, and this server's BACKUP_OWNER is ${deployment} (all members of a cluster need the same)`;
 }
 
-function takeOverAdvice(view: ArchiveView, deployment: string | undefined): string {
-  const code = takeOverCode(view, deployment);
-  if (code === undefined)
-    return "set BACKUP_OWNER to this deployment's own name; if that differs, the next start prints a code to take over";
-  return `start once with BACKUP_TAKE_OVER=${code}`;
+function takeOverAdvice(view: ArchiveView, deployment: string): string {
+  return `start once with BACKUP_TAKE_OVER=${takeOverCode(view, deployment)}`;
 }
 
-export function archivedHistory({ tree }: ArchiveView): string {
+function archivedHistory({ tree }: ArchiveView): string {
   const ends = tree.live.map((branch) => {
     const [head] = branch.nodes;
     const { index, atUnixMs } = lastFileOf(head) ?? head.origin;
@@ -148,21 +132,6 @@ function timeOf(unixMs: number): string {
   return new Date(unixMs).toJSON();
 }
 
-/** Quotes a text for a shell, which would take the `&` of an address for its own. */
-export function quoted(text: string): string {
-  return /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-}
-
-const RESTORES = {
-  directory: { flags: "--data NEW_DIR", next: "start on that store" },
-  cluster: { flags: "--etcd ETCD --prefix NEW_PREFIX", next: "start all members with that ETCD_PREFIX" },
-  clusterWithSnapshots: {
-    flags:
-      "--etcd ETCD --prefix NEW_PREFIX --snapshots SNAPSHOTS --member MEMBER --snapshots-address SNAPSHOTS_ADDRESS",
-    next: "start all members with that ETCD_PREFIX, beginning with the one whose settings the command has",
-  },
-} as const;
-const MAY_BE_TEST = "If that store was a test with these settings, stop it, and continue this store's history";
 const FOR_COPY = "If this server is a copy for tests, set BACKUP_TO=off";
 /** Settings that were copied name the service's etcd and members too, and hold their keys. Without the archive nothing would keep the server out. */
 const FOR_TEST_CLUSTER =

@@ -110,6 +110,11 @@ export class ShipperCore {
     return this.#queue[this.#head]?.entry.index;
   }
 
+  /** Whether this member leads, and its entries continue a snapshot in the archive. */
+  get hasSnapshot(): boolean {
+    return this.#term !== undefined && this.#term.unsafeSince === undefined;
+  }
+
   /** Whether the entries lack a snapshot that is on its way. */
   get awaitsSnapshot(): boolean {
     return !this.#isStopping && this.#term?.unsafeSince !== undefined && this.#term.problem === undefined;

@@ -16,7 +16,6 @@ import type { VersionBuild } from "../../protocol/replicated/version-builds.ts";
 import { type Deferred, deferred } from "../../shell/deferred.ts";
 import { inNextTurn } from "../../shell/next-turn.ts";
 import { BatchPauses, TimeSlice } from "../../shell/time-slice.ts";
-import { OwnershipError } from "../archive/owner-refusals.ts";
 import { limits } from "../limits.ts";
 import type { CommitProblems } from "../monitoring/commit-problems.ts";
 import type { LoadProgressMonitor } from "../monitoring/load-progress.ts";
@@ -75,7 +74,7 @@ export class MemberApplication {
   }
 
   forEngine(): Application {
-    const { options, state, core, loading } = this.#parts;
+    const { options, state, core, loading, backups } = this.#parts;
     const { engine, memberId, onReport } = options;
     return {
       onEntry: (entry) => this.#apply(entry),
@@ -94,7 +93,7 @@ export class MemberApplication {
         if (phase === "starting" || (phase === "serving" && progress.step === "fetching")) loading.advanced(progress);
       },
       members: () => this.#parts.members,
-      watchesHome: true,
+      mayLead: backups.comparison?.passed,
       snapshotNeedsEntry: () => !hasServiceState(state.replicated.service.format),
       refusedIndex: async () => wantedIndex(readNotes((await engine.notes?.read()) ?? new Map()).get(memberId)),
       requestSnapshot: () => void inNextTurn(() => this.#shell.step({ type: "snapshotWanted" })),
@@ -128,33 +127,35 @@ export class MemberApplication {
     }
   }
 
+  /** Resolves when the loaded store may serve, or the member stops. */
+  async compareWithArchive(): Promise<void> {
+    const { options, core, loading, backups } = this.#parts;
+    if (backups.comparison === undefined || core.phase !== "starting") return;
+    // A restart would not end the wait, so it must not look like a load that stalls.
+    loading.ended();
+    try {
+      await backups.comparison.run();
+    } catch (error) {
+      this.#shell.step({ type: "failed", error: error as Error });
+    }
+    const { leadership } = options.engine;
+    if (core.phase === "starting" && leadership.role === "leader") this.#roleChanged(leadership);
+  }
+
   #roleChanged(role: Leadership): void {
     const { options, state, storage, supervision, commitProblems, backups } = this.#parts;
-    const error = role.role === "leader" ? (storage?.wrongLog() ?? backups.shipper?.guard.refusalAtStart()) : undefined;
+    const error = role.role === "leader" ? storage?.wrongLog() : undefined;
     if (error !== undefined) {
-      // An operator may still choose this log, and remove the rows or the archive that show it to be an older copy.
-      if (error.code === "ERR_STORE_REPLACED" || (error instanceof OwnershipError && error.isBehind))
-        this.#markAsCopy();
       this.#shell.step({ type: "failed", error });
       return;
     }
+    // A store that may be outdated gets no callers and no entries.
+    if (role.role === "leader" && backups.comparison?.isPending) return;
     supervision.roleChanged(role.role === "leader", state.replicated.appliedIndex > 0);
     commitProblems.clear();
     this.#shell.step({ type: "role", role });
     backups.updateShipper();
     if (isLedByStranger(role, this.#parts.members)) options.onReport({ type: "ledByStranger", leader: role.leader });
-  }
-
-  #markAsCopy(): void {
-    const { engine, onReport } = this.#parts.options;
-    try {
-      engine.home?.markAsCopy?.();
-    } catch (error) {
-      onReport({
-        type: "engineProblem",
-        problem: `the next start may not notice this copy: ${(error as Error).message}`,
-      });
-    }
   }
 
   /** If this returns a promise, the next entry waits for it. */

@@ -219,8 +219,8 @@ export class MemberParts {
         // Only an engine that stores nothing has one member and no place for states.
         needsKeptStates: engine.isSingleMember !== true && options.continuousBackup === undefined,
         savesOnEveryMember: engine.savesOnEveryMember === true,
-        wasCopy: () => engine.home?.wasCopy === true,
       },
+      hasArchive: options.continuousBackup !== undefined,
       endpoint: {
         ...options,
         limits: this.heap.endpointLimits,

@@ -33,6 +33,10 @@ export interface ProblemFacts extends ServerStatus {
   readonly skippedHandlers?: readonly string[];
   readonly hasSnapshotFailed?: boolean;
   readonly awaitsUpgrade?: boolean;
+  /** Whether a new or restored store waits for its first snapshot in the archive. */
+  readonly awaitsSnapshot?: boolean;
+  /** Why the start cannot compare the store with its archive, or restore it. */
+  readonly startProblem?: string | undefined;
   /** The free space that `storage` leaves out. */
   readonly reserveBytes?: number | undefined;
   readonly isStateGone?: boolean | undefined;
@@ -89,6 +93,7 @@ const OF_SERVICE = { severity: "problem", scope: "service" } as const;
 const BACKUP = { ...OF_SERVICE, code: "backup" } as const;
 
 const RULES: readonly Rule[] = [
+  { name: "awaits_archive", ...UNREADY, find: archiveWait },
   { name: "not_serving", ...UNREADY, find: phaseProblem },
   { name: "retired", ...UNREADY, find: moveProblem },
   { name: "loading", ...UNREADY, find: loadProblem },
@@ -286,6 +291,14 @@ function skipProblem({ skippedHandlers: handlers = [] }: ProblemFacts): string |
   if (handlers.length === 0) return undefined;
   const calls = handlers.length === 1 ? "1 call was" : `${handlers.length} calls were`;
   return `${calls} skipped, because ${[...new Set(handlers)].join(", ")} did not end. hawser skipped shows and clears them`;
+}
+
+function archiveWait({ awaitsSnapshot, startProblem }: ProblemFacts): string | undefined {
+  if (startProblem !== undefined)
+    return "the store may lack the newest state, so the start waits for the archive or for another member: the event archiveAwaited in the server's log says why, and how to go on";
+  if (awaitsSnapshot)
+    return "a new or restored store serves once its archive has a snapshot of it: if the upload fails, the event backupFailed in the server's log says why. To serve without a backup, start with BACKUP_TO=off";
+  return undefined;
 }
 
 function backupProblem({ continuousBackup: backup }: ProblemFacts): string | undefined {

@@ -88,8 +88,12 @@ export class TimedEngine implements ConsensusEngine {
     return this.#engine.keptStates;
   }
 
-  get home(): ConsensusEngine["home"] {
-    return this.#engine.home;
+  get directory(): string | undefined {
+    return this.#engine.directory;
+  }
+
+  get hasHeardLeader(): boolean | undefined {
+    return this.#engine.hasHeardLeader;
   }
 
   get isSingleMember(): boolean | undefined {

@@ -39,7 +39,7 @@ export class Supervision implements WatchedMember {
     this.reports = new HeldReports(options.onReport);
     const service = migratorOf(options.stateMachine);
     if (service === undefined) return;
-    const directory = engine.home?.directory;
+    const directory = engine.directory;
     const store = directory === undefined ? engine.queryNotes : queryNoteFile(directory, memberId);
     const number = watchdogThread().newMember();
     this.number = number;
@@ -112,7 +112,7 @@ export class Supervision implements WatchedMember {
   #tellThread(): void {
     if (this.#handlers === undefined) return;
     const { engine, memberId, limits, skips } = this.#options;
-    const directory = engine.home?.directory;
+    const directory = engine.directory;
     const marks = this.#sharedMarks;
     const facts = {
       ...this.#host,

@@ -1,17 +1,9 @@
 import { describe, expect, test, vi } from "vitest";
-import { adoptCopy } from "../../../runtime/protocol/member/copied-store.ts";
 import { UnavailableError } from "../../../runtime/protocol/member/engine-errors.ts";
 import { moveLeadership } from "../../../runtime/protocol/member/leadership-transfer.ts";
 import { MemberContext } from "../../../runtime/protocol/member/member-context.ts";
 import { readNotes } from "../../../runtime/protocol/member/member-notes.ts";
 import { SilentStateMachineError, Snapshots } from "../../../runtime/protocol/member/snapshots.ts";
-
-/** A step of a procedure that has its result at once. */
-const giving = <Result>(result: Result) =>
-  function* (): Generator<never, Result> {
-    yield* [];
-    return result;
-  };
 
 describe("a member's state", () => {
   /** The snapshots of a leader that has applied one entry. `member.ask` throws its request. */
@@ -84,12 +76,6 @@ test("a leader that is still preparing at the end of the timeout does not move i
   const move = moveLeadership(parts as never, { type: "moveLeadership", from: "a", to: "b", timeoutMs: 5 });
   expect(move.next().value).toMatchObject({ endsAt: 5 });
   expect(() => move.next()).toThrow(UnavailableError);
-});
-
-test("a copied store that another member has adopted skips no further ids", () => {
-  const commit = vi.fn();
-  const member = { ask: giving(false), replicated: { skipped: { stored: [] }, appliedIndex: 1, service: {} } };
-  expect([adoptCopy({ member, commits: { commit } } as never).next().done, commit.mock.calls]).toEqual([true, []]);
 });
 
 test("a member that has failed reports no further error, and keeps the first one", () => {

@@ -54,6 +54,7 @@ export class EtcdCore {
   readonly #cutter: LogTruncator | undefined;
   #handOver: HandOver | undefined;
   #isQuarantined = false;
+  #isHeldBack: boolean;
   /** Whether an `invite` waits for its answer. */
   #hasInvited = false;
   #leadership: Leadership = { role: "follower" };
@@ -61,6 +62,7 @@ export class EtcdCore {
 
   constructor(options: EtcdCoreOptions) {
     this.#options = options;
+    this.#isHeldBack = options.isHeldBack === true;
     this.#transactions = new StoreTransactions(new StoreKeys(options.prefix));
     this.#output = new EtcdOutput(Math.min(limits.etcdAttemptTimeoutMs, options.electionTimeoutMs / 2));
     const viewed = (view: StoreView, mark: KnowledgeMark) => this.#viewed(view, mark);
@@ -125,6 +127,10 @@ export class EtcdCore {
   /** When the leader was last heard from, in monotonic milliseconds. */
   get leaderSignAtMs(): number {
     return this.#known.signAtMs;
+  }
+
+  get hasHeardAnyLeader(): boolean {
+    return this.#known.hasHeardAnyLeader;
   }
 
   /** The term in which this member leads. Writes of a snapshot depend on it. */
@@ -243,6 +249,9 @@ export class EtcdCore {
         return;
       case "quarantine":
         this.#isQuarantined = true;
+        return;
+      case "mayLead":
+        this.#isHeldBack = false;
         return;
       case "handOver":
         this.#handOver ??= new HandOver(this.#output, event.timeoutMs, this.#options.hosts().length === 1);
@@ -377,7 +386,7 @@ export class EtcdCore {
   }
 
   #mayCampaign(): boolean {
-    if (this.#isQuarantined) return false;
+    if (this.#isQuarantined || this.#isHeldBack) return false;
     if (this.#handOver !== undefined) return false;
     const { committedIndex, appliedIndex } = this.#known;
     const isUpToDate = this.#follower.isLive && appliedIndex === committedIndex;

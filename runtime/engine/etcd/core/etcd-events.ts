@@ -23,6 +23,8 @@ export type EtcdEvent =
   | { readonly type: "propose"; readonly proposalId: number; readonly payload: Uint8Array }
   /** Never claim the leadership again, because the application's state is wrong. */
   | { readonly type: "quarantine" }
+  /** Ends the option `isHeldBack`. */
+  | { readonly type: "mayLead" }
   /** The leader may be silent for this long without losing the leadership. 0 cancels that. */
   | { readonly type: "pauseExpected"; readonly forMs: number }
   /** Pass a read barrier. One `settleBarrier` answers it. `mayFollow`: the member need not lead. */
@@ -234,6 +236,8 @@ export interface EtcdCoreOptions {
   readonly mustExist?: boolean | undefined;
   /** An entry that an earlier process could not apply. The start prefers a snapshot that contains it. */
   readonly refusedIndex?: number | undefined;
+  /** Whether the member claims no leadership before the event `mayLead`. */
+  readonly isHeldBack?: boolean | undefined;
   /** Returns random numbers from 0 up to 1, for elections. */
   readonly random: () => number;
   /** Given if this member keeps snapshots on its own disk. */

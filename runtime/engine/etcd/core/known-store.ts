@@ -22,6 +22,8 @@ export class KnownStore {
   heartbeatRevision = 0;
   /** Whether the watch has shown any activity of the leader since its claim. */
   hasHeardLeader = false;
+  /** Whether it has ever shown that of any leader. */
+  hasHeardAnyLeader = false;
   /** When the leader was last heard from, in monotonic milliseconds. */
   signAtMs = 0;
 
@@ -48,6 +50,7 @@ export class KnownStore {
   heardLeader(nowMs: number): void {
     this.signAtMs = nowMs;
     this.hasHeardLeader = true;
+    this.hasHeardAnyLeader = true;
   }
 
   /** Notes a heartbeat. Returns true if this heartbeat was not known yet. */

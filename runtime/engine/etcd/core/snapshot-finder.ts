@@ -58,6 +58,8 @@ export class SnapshotFinder {
   #holder = "";
   /** The record of that copy. */
   #wanted: SnapshotCopy | undefined;
+  /** The member that was reported to have the only snapshot of a restore. */
+  #awaited: string | undefined;
   #fetched: SnapshotCopy | undefined;
   /** See `SearchInputs`. */
   #neededIndex: number | undefined;
@@ -149,7 +151,8 @@ export class SnapshotFinder {
       case "none":
         // Holders may have come back, so all are asked again.
         this.#avoided.clear();
-        missing(way.problem, false);
+        if (!this.#followsRestore) missing(way.problem, false);
+        else this.#awaitRestorer(copies);
         this.#pause(limits.etcdCopyRetryMs);
         return;
       default:
@@ -161,6 +164,21 @@ export class SnapshotFinder {
     }
   }
 
+  /** Whether the log only stands for a snapshot that a restore has put on a member's disk. */
+  get #followsRestore(): boolean {
+    return this.refusal?.error.code === "ERR_RESTORE_UNFINISHED";
+  }
+
+  /** There is no time limit, because that member checks its snapshot before it gives it out, however long it is. */
+  #awaitRestorer(copies: readonly SeenCopy[]): void {
+    const [holder] = usableCopies(copies, this.#neededIndex ?? 0);
+    if (holder === undefined) throw this.refusal?.error;
+    if (this.#awaited === holder.memberId) return;
+    this.#awaited = holder.memberId;
+    const problem = `the restored state is only on the disk of ${holder.memberId}, so start that member. If it is lost, stop all members, and restore again under a new ETCD_PREFIX`;
+    this.#options.output.push({ type: "snapshotMissing", problem });
+  }
+
   /** After a release or a rollback, only the snapshot of the member that stopped last is sure to fit the code. */
   #newestIndex({ index, error }: Refusal, view: StoreView, copies: readonly SeenCopy[]): number {
     const newestIndex = Math.max(
@@ -168,6 +186,7 @@ export class SnapshotFinder {
       ...usableCopies(copies, 0).map(({ record }) => record.index),
     );
     if (newestIndex < index) throw error;
+    if (this.#followsRestore) return newestIndex;
     const problem = `this code cannot continue from this member's state (${error.code}), so it tries the cluster's snapshot of entry ${newestIndex}`;
     this.#options.output.push({ type: "engineProblem", problem });
     return newestIndex;

@@ -15,6 +15,7 @@
  * - `member/<member>`: the note of a member for the others.
  * - `poor-storage/<member>`: exists while a member's storage is short of space or damaged.
  * - `query/<member>`: the queries that may have stopped a member.
+ * - `restore/<member>`: what a member has offered for the restore that filled the store.
  * - `retained/.labels/<name>`: the label of a kept backup. It is empty until all frames are written.
  * - `retained/<name>/<position>`: the frames of a backup that a leader has kept.
  * - `snapshot`: identifies the chunks that form the current snapshot, or says that the members have the snapshots.
@@ -48,6 +49,7 @@ export class StoreKeys {
   readonly #copy: string;
   readonly #kept: string;
   readonly #note: string;
+  readonly #offer: string;
   readonly #queryNote: string;
   readonly #storageMark: string;
 
@@ -68,6 +70,7 @@ export class StoreKeys {
     this.#copy = `${prefix}snapshots/`;
     this.#kept = `${prefix}retained/`;
     this.#note = `${prefix}member/`;
+    this.#offer = `${prefix}restore/`;
     this.#queryNote = `${prefix}query/`;
     this.#storageMark = `${prefix}poor-storage/`;
     this.watchedFrom = this.heartbeat;
@@ -136,7 +139,7 @@ export class StoreKeys {
     return `${this.#note}${encodeURIComponent(memberId.toWellFormed())}`;
   }
 
-  /** The member to which a key of `notes`, `queryNotes` or `storageMarks` belongs. */
+  /** The member to which a key of `notes`, `offers`, `queryNotes` or `storageMarks` belongs. */
   authorOf(key: string): string {
     return decodeURIComponent(key.slice(key.lastIndexOf("/") + 1));
   }
@@ -144,6 +147,14 @@ export class StoreKeys {
   /** The range of all members' notes. */
   get notes(): { readonly key: string; readonly rangeEnd: string } {
     return { key: this.#note, rangeEnd: `${this.#note.slice(0, -1)}0` };
+  }
+
+  offer(memberId: string): string {
+    return `${this.#offer}${encodeURIComponent(memberId.toWellFormed())}`;
+  }
+
+  get offers(): { readonly key: string; readonly rangeEnd: string } {
+    return { key: this.#offer, rangeEnd: `${this.#offer.slice(0, -1)}0` };
   }
 
   queryNote(memberId: string): string {
@@ -196,3 +207,5 @@ export class StoreKeys {
 function padded(number: number): string {
   return String(number).padStart(16, "0");
 }
+
+export const DEFAULT_PREFIX = "hawser/";

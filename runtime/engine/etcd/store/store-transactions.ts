@@ -273,6 +273,16 @@ export class StoreTransactions {
     return { compare, success: [{ type: "range", ...this.keys.notes }], failure: [] };
   }
 
+  /** Stores a member's offer for a restore, which needs no store. */
+  postOffer(memberId: string, value: Uint8Array): Transaction {
+    return { compare: [], success: [{ type: "put", key: this.keys.offer(memberId), value }], failure: [] };
+  }
+
+  /** `pageOf` reads the answer. */
+  readOffers(): Transaction {
+    return { compare: [], success: [{ type: "range", ...this.keys.offers }], failure: [] };
+  }
+
   /** Replaces or deletes a member's note about queries. */
   postQueryNote(storeId: string, memberId: string, value: Uint8Array | undefined): Transaction {
     const key = this.keys.queryNote(memberId);

@@ -76,6 +76,8 @@ export class JobQueue {
   #lastWorkId: WorkId = 0;
   /** Jobs up to this id may have run without a trace in this log. */
   #uncertainUpTo: WorkId = 0;
+  /** The last id from before the service's last start. */
+  #startedAfter: WorkId = 0;
   /** The running jobs that the leader has given to each session. */
   readonly #given = new Map<SessionId, Set<Job>>();
   /** The leader-scheduled jobs that the current entry has added without a delay, or whose delay it has ended. */
@@ -172,6 +174,7 @@ export class JobQueue {
 
   /** Whether a worker may have begun the job with this id, whatever its counted attempts say. */
   mayHaveRun(workId: WorkId): boolean {
+    if (workId <= this.#startedAfter) return true;
     return this.mayHaveUnloggedAttempts(workId) || this.#pending.get(workId)?.mayHaveRun === true;
   }
 
@@ -194,6 +197,11 @@ export class JobQueue {
   /** Notes that workers may have begun any of the present jobs, in attempts that this log does not record. */
   markMayHaveRun(): void {
     if (hasLeaderScheduling(this.#parts.service.format)) this.#uncertainUpTo = this.#lastWorkId;
+  }
+
+  /** Applies a record `Started`. */
+  serviceStarted(lastWorkId: WorkId): void {
+    this.#startedAfter = lastWorkId;
   }
 
   /**
@@ -411,7 +419,9 @@ export class JobQueue {
     for (const capability of this.paused) yield { type: "PausedJobs", capability };
     const failedCount = this.failedCount > 0 ? this.failedCount : undefined;
     const uncertain = this.#uncertainUpTo > 0 && { uncertainUpTo: this.#uncertainUpTo };
-    if (this.#lastWorkId > 0) yield { type: "WorkEnd", lastWorkId: this.#lastWorkId, failedCount, ...uncertain };
+    const started = this.#startedAfter > 0 && { startedAfter: this.#startedAfter };
+    if (this.#lastWorkId > 0)
+      yield { type: "WorkEnd", lastWorkId: this.#lastWorkId, failedCount, ...uncertain, ...started };
   }
 
   /** Replaces the queue by the records of a snapshot. The sessions must be restored before the end. */
@@ -420,7 +430,7 @@ export class JobQueue {
     this.#bytesByType.clear();
     this.keyPrefixes.clear();
     this.paused = new Set();
-    this.#pendingBytes = this.#lastWorkId = this.#uncertainUpTo = this.failedCount = 0;
+    this.#pendingBytes = this.#lastWorkId = this.#uncertainUpTo = this.#startedAfter = this.failedCount = 0;
     const routes: RouteRecord[] = [];
     const add = (record: JobRecord) => {
       if (record.type === "Work") this.#restoreJob(record);
@@ -431,6 +441,7 @@ export class JobQueue {
       else {
         this.#lastWorkId = record.lastWorkId;
         this.#uncertainUpTo = record.uncertainUpTo ?? 0;
+        this.#startedAfter = record.startedAfter ?? 0;
         this.failedCount = record.failedCount ?? 0;
       }
     };

@@ -45,7 +45,7 @@ export function crossesRelease({ nodes, live }: HistoryTree, { snapshot }: Trail
   return before !== undefined && after !== undefined && releaseOf(before) !== releaseOf(after);
 }
 
-export function releaseOf({ version, exclusiveVersion }: Origin["code"]): number {
+function releaseOf({ version, exclusiveVersion }: Origin["code"]): number {
   return exclusiveVersion ?? version;
 }
 

@@ -3,7 +3,7 @@
  *
  * A restore after a lost volume and a staging server with production's settings cause the same events, so no rule can tell
  * them apart. The archive therefore records a deployment's name and its store. A copy that was put back has both, and only
- * the chains show that it is outdated. Without a name and a record only that second check applies, and any restore takes over.
+ * the chains show that it is outdated.
  */
 import type { Owner } from "../../../../generated/archive-owner/messages.ts";
 import type { History, Position } from "../../../../generated/protocol/messages.ts";
@@ -22,22 +22,13 @@ export interface ArchiveView {
   readonly tree: HistoryTree;
 }
 
-/** Decides the flags with which `hawser restore` replaces a store. `clusterWithSnapshots`: the members keep them on their disks. */
-export interface StoreKind {
-  readonly place: "directory" | "cluster" | "clusterWithSnapshots";
-  readonly isOnDisk: boolean;
-}
-
 /** A store that wants to serve and to write. */
 export interface Candidate {
-  readonly deployment: string | undefined;
+  readonly deployment: string;
   /** `undefined` if the store is empty. */
   readonly storeId: string | undefined;
   readonly history: History;
   readonly newestUnixMs: number;
-  readonly kind: StoreKind;
-  /** Whether the engine has found the store in another location. Many copies go unnoticed. */
-  readonly isCopy: boolean;
   /** Whether the store was restored, and its log does not say so yet. */
   readonly isRestorePending: boolean;
   /** The name of its leadership, if it leads. */
@@ -46,15 +37,12 @@ export interface Candidate {
   readonly admittedUnder: OwnerRecord | undefined;
 }
 
-/** `outdated`: the store lacks entries. `replaced`: another store has taken over. `fork`: a restore or a copy has not taken over. */
+/** `outdated`: the store lacks entries. `replaced`: another store has taken over. `fork`: a restored store has not taken over. */
 export type Objection = "otherDeployment" | "otherStore" | "empty" | "fork" | "replaced" | "outdated";
 
 export function objectionTo(store: Candidate, { record, tree }: ArchiveView): Objection | undefined {
   const { owner } = record;
-  const isOwned = store.deployment !== undefined || record.number > 0;
   if (tree.nodes.some(({ chain }) => chain.storeId !== store.storeId)) {
-    // Without an owner such a store serves, and only its backup fails.
-    if (!isOwned) return undefined;
     const isOwnDeployment = !isOfOtherDeployment(record, store.deployment);
     return store.storeId === undefined && isOwnDeployment ? "empty" : "otherStore";
   }
@@ -69,12 +57,9 @@ export function objectionTo(store: Candidate, { record, tree }: ArchiveView): Ob
     store.isRestorePending || (parentOf(tree, store) === undefined && isNewlyRestored(tree, store.history));
   // An accepted divergence looks like a restore in the log. It comes after the admission, which stays valid.
   const isAdmitted = isSameRecord(store.admittedUnder, record) || (owner !== undefined && describes(owner, store));
-  if (isOwned && !isAdmitted) {
-    if (isRestored) return "fork";
-    // The first record needs no takeover, so that a deployment can add its name. A known copy must not get in first.
-    if (owner === undefined && continues && store.isCopy) return "fork";
-    if (owner !== undefined) return "replaced";
-  }
+  if (!isAdmitted && isRestored) return "fork";
+  // An archive of an earlier release may have no record, and a record may be damaged. The chains decide then.
+  if (!isAdmitted && owner !== undefined) return "replaced";
   // A store that has just taken over lacks the replaced entries on purpose, and has no chain yet that says so.
   return continues || isRestored || isTakeoverPending({ record, tree }) ? undefined : "outdated";
 }
@@ -83,9 +68,9 @@ export function objectionTo(store: Candidate, { record, tree }: ArchiveView): Ob
 export function hasAllEntries(store: Candidate, tree: HistoryTree): boolean {
   const head = parentOf(tree, store)?.nodes[0];
   if (head === undefined) return false;
-  // A store remembers only its newest epochs. Without a name it gets the benefit of that doubt, as it always has.
-  const isProven = head.chain.writer === store.writer || epochAt(store.history, head.history.index) !== undefined;
-  return isProven || store.deployment === undefined;
+  // A store remembers only its newest epochs, and cannot prove that it has an older entry. A leader has passed its start, and a
+  // long outage of the archive must not end it.
+  return store.writer !== undefined || epochAt(store.history, head.history.index) !== undefined;
 }
 
 /** The entry that the last takeover has restored, until that store has a chain. It need not be the archive's newest. */
@@ -105,9 +90,14 @@ export function isSameRecord(known: OwnerRecord | undefined, { number, owner }: 
   return known?.number === number && known.owner?.nonce === owner?.nonce;
 }
 
-/** A damaged record still shows that the archive's deployment has a name. */
-export function isOfOtherDeployment({ number, owner }: OwnerRecord, deployment: string | undefined): boolean {
-  return owner === undefined ? number > 0 && deployment === undefined : owner.deployment !== deployment;
+/** The first name needs no takeover, so that a running service can get one. */
+function isOfOtherDeployment({ owner }: OwnerRecord, deployment: string): boolean {
+  return owner !== undefined && owner.deployment !== UNNAMED && owner.deployment !== deployment;
+}
+
+/** Whether a deployment may take over without an operator. Every copy of the settings would have the default name too. */
+export function mayRestoreItself({ owner }: OwnerRecord, deployment: string): boolean {
+  return deployment !== UNNAMED && owner?.deployment === deployment;
 }
 
 /** Whether the record is that of this store, or of a copy of it that was not restored since. */
@@ -119,3 +109,6 @@ export function describes(owner: Owner, { storeId, history, isRestorePending }: 
 export function liveWriters({ live }: HistoryTree): readonly string[] {
   return live.map(({ nodes }) => nodes[0].chain.writer);
 }
+
+/** The name of a deployment without `BACKUP_OWNER`. */
+export const UNNAMED = "unnamed";

@@ -11,25 +11,23 @@ export interface Successor {
   readonly cause: Cause;
   readonly atUnixMs: number;
   readonly history: History;
-  /** The entry with which the store became a copy, if this process has applied it. Otherwise 0. */
-  readonly copyIndex: number;
   readonly code: Code;
 }
 
 /** Call this only for a store to which `objectionTo` has no objection, or which takes over. */
 export function originOf(tree: HistoryTree, leader: Successor): Origin {
-  const { history, copyIndex, atUnixMs, code } = leader;
+  const { history, atUnixMs, code } = leader;
   const isReached = (node: ChainNode) => hasReached(history, positionOf(node.history));
   const parent = parentOf(tree, leader);
   const cause = causeOf(tree, parent, leader);
-  const branchIndex = Math.max(history.restoreIndex, copyIndex, parent?.firstIndex ?? 0);
+  const branchIndex = Math.max(history.restoreIndex, parent?.firstIndex ?? 0);
 
   const replaces: Record<string, number> = {};
   for (const branch of tree.branches) {
     // A rival's branch stays live, because it may be the real service. A restore must then be told which one to take.
     if (cause === "Rival" && branch !== parent && branch.replacedBy === undefined) continue;
     for (const node of branch.nodes) {
-      // Chains from before the store's last restore or copy belong to a history that it has left, so it replaces them.
+      // Chains from before the store's last restore belong to a history that it has left, so it replaces them.
       const isPast = node.history.index < branchIndex;
       if (branch === parent && !isPast && (cause === "Rival" || isReached(node))) continue;
       replaces[node.chain.writer] = Math.max(replaces[node.chain.writer] ?? 0, node.history.index);
@@ -102,7 +100,7 @@ function lastArchived(tree: HistoryTree, parent: Branch | undefined, history: Hi
 }
 
 function causeOf(tree: HistoryTree, parent: Branch | undefined, leader: Successor): Cause {
-  const { writer, cause, history, copyIndex } = leader;
+  const { writer, cause, history } = leader;
   const [live] = tree.live;
   // `hasMissedHistory` looks for this cause, because the archive may only seem empty while its disk is not mounted.
   if (live === undefined) return "First";
@@ -116,8 +114,7 @@ function causeOf(tree: HistoryTree, parent: Branch | undefined, leader: Successo
   // A leader that found the archive empty takes its predecessors for rivals when their deleted chains come back.
   const foundEmpty = ({ chain, origin }: ChainNode) => chain.writer === writer && origin.cause === "First";
   if (cause === "Rival" && live.nodes.slice(0, -1).some(foundEmpty)) return "Repair";
-  // A copy begins a branch of its own, because the original may have served in the meantime.
-  return copyIndex > live.nodes[0].history.index ? "Copy" : cause;
+  return cause;
 }
 
 /** A restore may replace any history, but only once: an old copy of the restored store must not do it again. */

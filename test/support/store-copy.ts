@@ -1,12 +1,11 @@
 import { cpSync } from "node:fs";
-import { basename } from "node:path";
 import { onTestFinished } from "vitest";
 import { newDirectory } from "./directories.ts";
 
-/** Copies a store without its home mark. No server can tell it from the original, as with the snapshot of a disk. */
-export function undetectableCopy(directory: string): string {
+/** Copies a store's directory. No server can tell the copy from the original. */
+export function copyOfStore(directory: string): string {
   const copy = newDirectory();
-  cpSync(directory, copy, { recursive: true, filter: (path) => !/^home-|\.sock$/.test(basename(path)) });
+  cpSync(directory, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
   return copy;
 }
 

@@ -1,13 +1,8 @@
 import { stat } from "node:fs/promises";
-import {
-  chunksWithoutRows,
-  EngineError,
-  openMemberSource,
-  readSnapshot,
-} from "../../runtime/engine/inspection/index.ts";
-import type { SourceSnapshot } from "../../runtime/engine/inspection/log-source.ts";
-import { backupFrames } from "../../runtime/server/backup/backup-file.ts";
-import { DamagedFileError } from "../../runtime/state/files/checkpoint-files.ts";
+import { chunksWithoutRows, EngineError, openMemberSource, readSnapshot } from "../../engine/inspection/index.ts";
+import type { SourceSnapshot } from "../../engine/inspection/log-source.ts";
+import { DamagedFileError } from "../../state/files/checkpoint-files.ts";
+import { backupFrames } from "./backup-file.ts";
 
 /** Yields the snapshot in a member's `SNAPSHOTS` as the bytes of a backup. */
 export async function* memberBackup(path: string): AsyncGenerator<Uint8Array> {

@@ -2,7 +2,7 @@ import { onTestFinished, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import { deferred } from "../../runtime/shell/deferred.ts";
 
-/** Makes the uploads of snapshots hang, as on a slow link, while entries pass. The result lets them fail. */
+/** Makes the uploads of snapshots hang, as on a slow link, while entries pass. The result lets them fail, and later ones succeed. */
 export function stallSnapshotUploads(): () => void {
   const { write } = Archive.prototype;
   const stall = deferred();
@@ -10,5 +10,8 @@ export function stallSnapshotUploads(): () => void {
     return content.type === "BackupPart" ? stall.promise : write.call(this, path, content);
   });
   onTestFinished(() => spy.mockRestore());
-  return () => stall.reject(new Error("the upload has failed"));
+  return () => {
+    spy.mockRestore();
+    stall.reject(new Error("the upload has failed"));
+  };
 }

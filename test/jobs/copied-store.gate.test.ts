@@ -1,13 +1,12 @@
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { jobState } from "hawser/service";
-import { expect } from "vitest";
+import { expect, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
-import { undetectableCopy } from "../support/undetectable-copy.ts";
-import { knownBug } from "./known-bug.ts";
+import { copyOfStore } from "../support/store-copy.ts";
 
-knownBug("copied-job", "a snapshot of the disk is put back", async () => {
+test("a job that has run does not count as unstarted in a copy from before", async () => {
   const project = await Project.released(`service: till
 tables: { sales: { fields: { id: id } } }
 commands:
@@ -33,7 +32,7 @@ jobs: { Print: {} }
 
   const directory = newDirectory();
   const job = await serving(directory, calling("add"));
-  const snapshot = undetectableCopy(directory);
+  const snapshot = copyOfStore(directory);
   await serving(directory, async (address) => {
     let hasRun = false;
     function Print(): void {
@@ -43,5 +42,5 @@ jobs: { Print: {} }
     await expect.poll(() => hasRun).toBe(true);
   });
   const { mayHaveRun } = await serving(snapshot, calling("look", { workId: job.workId }));
-  return () => expect(mayHaveRun).toBe(true);
+  expect(mayHaveRun).toBe(true);
 });
