@@ -7,8 +7,6 @@ import { type AppOptions, checkApp, hasApp } from "../app/options.ts";
 import { EngineError } from "../engine/consensus.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
-import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { UNNAMED } from "../server/archive/history/ownership.ts";
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import { restoreAdvice } from "../server/archive/restore-advice.ts";
 import type { ServerOptions } from "../server/options.ts";
@@ -148,12 +146,7 @@ export function prepareService(options: ProgramOptions, settings: Settings, isDe
       void credentials.fetchKeys();
       const versions = versionsOf(options.stateMachine);
       const loadTables = tableLoaderOf(settings, options);
-      await restoreIfLost(server, { settings, certificates: credentials.certificates, log, versions, loadTables });
-      await settings
-        .naming(() => server.start())
-        .catch((error) => {
-          throw withRestoreCommand(error, settings, loadTables !== undefined);
-        });
+      await load(server, { settings, certificates: credentials.certificates, log, versions, loadTables });
       const listeners = { addresses: server.addresses, http: web?.endpoint, adminAddress };
       logEndpoints(
         { program: options, settings, isDev, admitsAnonymous: server.admitsAnonymous, ...listeners },
@@ -216,11 +209,24 @@ function chooseMembership(
   return engine === undefined ? membershipOf(settings, credentials.certificates) : membershipOn(engine, settings);
 }
 
+type Restoring = Omit<RestoringServer, "signal" | "waitsFor">;
+
+async function load(server: Server, restoring: Restoring): Promise<void> {
+  const { settings, loadTables } = restoring;
+  await restoreIfLost(server, restoring);
+  try {
+    await settings.naming(() => server.start());
+  } catch (error) {
+    throw withRestoreAdvice(error, settings, loadTables !== undefined);
+  }
+}
+
 /** Probes are answered meanwhile. A stop does not wait for the restore, and the next start repeats it. */
-async function restoreIfLost(server: Server, restoring: Omit<RestoringServer, "signal" | "waitsFor">): Promise<void> {
-  const { settings } = restoring;
+async function restoreIfLost(server: Server, restoring: Restoring): Promise<void> {
+  const { settings, log } = restoring;
   const backup = continuousBackupOf(settings);
   if (!settings.isOn("autoRestore") || backup === undefined) return;
+  if (backup.owner === undefined) log.warn({ event: "backupOwnerMissing" }, NO_OWNER);
   const { autoRestore } = await import("./auto-restore.ts");
   const stopping = new AbortController();
   const stopped = server.stopped.finally(() => stopping.abort());
@@ -231,14 +237,15 @@ async function restoreIfLost(server: Server, restoring: Omit<RestoringServer, "s
 }
 
 /** The engine names the ways to fill a new prefix, but only the settings have the values for the command. */
-function withRestoreCommand(error: unknown, settings: Settings, isOnDisk: boolean): unknown {
-  const lacksState =
-    error instanceof EngineError && ["ERR_SNAPSHOT_MISSING", "ERR_RESTORE_UNFINISHED"].includes(error.code);
+function withRestoreAdvice(error: unknown, settings: Settings, isOnDisk: boolean): unknown {
+  const lacksState = error instanceof EngineError && LACKS_STATE.includes(error.code);
   const clusterFlags = clusterFlagsOf(settings);
-  const archive = continuousBackupOf(settings)?.to;
+  const backup = continuousBackupOf(settings)?.to;
+  const archive = backup ?? clusterFlags?.["snapshots"];
   if (!lacksState || clusterFlags === undefined || archive === undefined) return error;
   const place = { archive, clusterFlags, directory: undefined, isCluster: true, isOnDisk };
-  error.message += `. To restore the archive, ${restoreAdvice(place, undefined, { isEmpty: false, takesOver: true })}`;
+  const advice = restoreAdvice(place, undefined, { isEmpty: false, takesOver: backup !== undefined });
+  error.message += `. ${backup === undefined ? "If this member has the newest snapshot" : "With these settings"}: ${advice}`;
   return error;
 }
 
@@ -313,18 +320,11 @@ function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undef
   const data = settings.text("etcd") === undefined ? settings.text("data") : undefined;
   if (data !== undefined && !to.includes("://") && (resolve(to) + sep).startsWith(resolve(data) + sep))
     throw settings.wrong("backupTo", "which is within the data directory, and would be lost with it");
-  const owner = settings.text("backupOwner");
-  if (settings.isOn("autoRestore") && (owner ?? UNNAMED) === UNNAMED) {
-    const name = settings.usualNameOf("backupOwner");
-    throw new InvalidArgumentError(
-      `${settings.nameOf("autoRestore")} needs ${name}, or any copy of these settings would restore itself and replace the service: set a name that only this deployment has, as docs/operating/archive-owner.md shows`,
-    );
-  }
   return {
     to,
     key: settings.text("backupKey"),
     insecure: settings.isOn("insecure"),
-    owner,
+    owner: settings.text("backupOwner"),
     takeOver: settings.text("backupTakeOver"),
     keepDays: settings.number("backupKeepDays"),
     verifyBytesPerSecond: settings.number("backupVerifyRate"),
@@ -358,5 +358,8 @@ async function stopAndThrow(stop: () => Promise<void>, error: unknown): Promise<
   throw error;
 }
 
+const LACKS_STATE = ["ERR_SNAPSHOT_MISSING", "ERR_RESTORE_UNFINISHED"];
+const NO_OWNER =
+  "without BACKUP_OWNER, AUTO_RESTORE asks for a BACKUP_TAKE_OVER before it restores: set a name that only this deployment has, as docs/operating/archive-owner.md shows";
 const UNRELEASED =
   "the schema has changes that are not released, so a later edit can make this store unreadable: run hawser release, and commit its files";

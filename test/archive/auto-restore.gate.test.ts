@@ -137,16 +137,23 @@ describeWithEtcd("members that keep snapshots on their disks", () => {
     expect(await commandsOf(members)).toBe("early,late");
     await Promise.all(services.map(({ stop }) => stop()));
 
-    // The former store is back, and its refusal prints a restore under a new prefix.
     const { code, message } = await startLost(former.a).catch((error) => error);
     expect(code).toBe("ERR_STORE_OUTDATED");
-    await paste(message);
-    const etcdPrefix = /ETCD_PREFIX=(\S+\/)/.exec(message)?.[1];
-    const early = await startUntil({ ...b, etcdPrefix }, "only on the disk of a");
-    await Promise.all([startLost({ ...a, etcdPrefix }), early.started]);
+    const [, etcdPrefix, backupTakeOver] =
+      /ETCD_PREFIX=(\S+) AUTO_RESTORE=1 BACKUP_TAKE_OVER=([\w-]+)/.exec(message) ?? [];
+    await Promise.all([a, b].map((member) => startLost({ ...member, etcdPrefix, backupTakeOver })));
     expect(await commandsOf(members)).toBe("early,late");
     const choice = await restore(at("a"), "--check");
     expect(choice).toEqual(saying(2, "has snapshots of several stores"));
+  });
+
+  test("wait for the member on whose disk a restore has put the state", async () => {
+    const { members, a, b } = await loseEtcd();
+    const own = ["--snapshots", a.snapshots, "--member", "a", "--snapshots-address", a.snapshotsAddress];
+    await restore(at("archive"), "--etcd", a.etcd, "--prefix", a.etcdPrefix, ...own, "--take-over");
+    const first = await startUntil(b, "only on the disk of a");
+    await Promise.all([startLost(a), first.started]);
+    expect(await commandsOf(members)).toBe("early");
   });
 
   test("go on without a member that is gone, as the waiting one says", async () => {

@@ -199,16 +199,17 @@ describe.each([
   });
 
   test("a clone that goes on before its original has an entry in a new archive is the service", async () => {
-    await serveOnce("data", "a", named);
-    await forgetArchive("data", named);
+    // In a later format the original's first entry follows at once, and records the archive.
+    const settings = { ...named, logFormatMax: 5 };
+    await serveOnce("data", "a", settings);
     rmSync(at("archive"), { recursive: true });
     Object.assign(limits, { archiveLookMs: 20 });
-    const original = await launch({ data: at("data"), ...named });
+    const original = await launch({ data: at("data"), ...settings });
     await until(() => original.events.includes("backupBegan"));
     cpSync(at("data"), at("clone"), { recursive: true, filter: (path) => !path.endsWith(".sock") });
-    expect(await serveOnce("clone", "x", named)).toBe("a,x");
+    expect(await serveOnce("clone", "x", settings)).toBe("a,x");
     await expect(original.server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
-    expect(await serveOnce("clone", "y", named)).toBe("a,x,y");
+    expect(await serveOnce("clone", "y", settings)).toBe("a,x,y");
   });
 });
 
@@ -341,8 +342,8 @@ test("a restore that fails at its last file has not taken over", async () => {
   await first.stop();
   const { server } = await launch({ data: at("data"), backupVerifyRate: 0 });
   await until(() => server.status().continuousBackup?.ageMs === 0);
-  writeFileSync(files().find((path) => path.endsWith("part-1-000002")) ?? "", "junk");
   await server.stop();
+  for (const path of files()) if (path.endsWith("part-1-000002")) writeFileSync(path, "junk");
   expect(await restore(at("archive"), "--data", at("new"), "--take-over")).toMatchObject({ code: 1 });
   expect(readdirSync(at("archive/owner"))).toEqual(["000001"]);
 });
@@ -370,9 +371,13 @@ test.each(["has", "lacks"])(
   },
 );
 
-test("a server restores itself only under a name", async () => {
-  const { message } = await refused("empty", "ERR_INVALID_ARGUMENT", { backupOwner: undefined });
-  expect(message).toContain("needs settings.backupOwner");
+test("a server with the default name restores itself only with the printed code", async () => {
+  const settings = { backupOwner: undefined };
+  await serveOnce("data", "a", settings);
+  const { message, takingOver } = await refused("empty", "ERR_ARCHIVE_NOT_OWNED", settings);
+  expect(message).toContain("has no BACKUP_OWNER");
+  expect(await serveOnce("empty", "b", takingOver)).toBe("a,b");
+  await refused("also-empty", "ERR_ARCHIVE_NOT_OWNED", takingOver);
 });
 
 test("a damaged record fails the verification, and the owner replaces it", async () => {

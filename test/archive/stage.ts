@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { limits, type ServerOptions, type ServerReport } from "hawser/server";
+import { createServer, limits, type ServerOptions, type ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, vi } from "vitest";
 import { cleanup, open, type Served, serve } from "../support/admin-stage.ts";
@@ -52,6 +52,20 @@ export async function start(data: string, more: Partial<ServerOptions> = {}): Pr
   };
   const stop = () => client.close().then(() => served.server.stop());
   return { ...served, client, reports, ship, stop };
+}
+
+/** The takeover code that a start prints while it waits for an archive that is empty. */
+export async function codeForLostArchive(data: string, more: Partial<ServerOptions> = {}): Promise<string> {
+  let code: string | undefined;
+  const onReport = (report: ServerReport) => {
+    if (report.type === "archiveAwaited") code = /BACKUP_TAKE_OVER=([\w-]+)/.exec(report.problem)?.[1];
+  };
+  const own = { memberId: "a", address: "tcp://127.0.0.1:0", stateMachine: desk({ version: 1 }), onReport };
+  const engine = lmdbEngine({ directory: at(data) });
+  await using server = createServer({ ...own, engine, continuousBackup: { to: at("archive") }, ...more });
+  server.start().catch(() => {});
+  await until(() => code !== undefined);
+  return code as string;
 }
 
 export function files(): string[] {

@@ -56,11 +56,11 @@ test("ids rise through restarts, a restore, and the same copy started twice", as
   expectRising(sales);
 });
 
-test("a log in format 5 keeps small ids, and its copy repeats none after the change to format 6", async () => {
+test("a log in format 5 begins with small ids, and its copies repeat none, also after the change to format 6", async () => {
   const [build, directory] = [await buildTill(), newDirectory()];
   const sales = [await sellOnce(build, directory, { logFormatMax: 5 })];
-  sales.push(await sellOnce(build, directory, { logFormatMax: 5 }));
-  expect(sales.map(({ workId }) => workId)).toEqual([1, 2]);
+  expect(sales[0]?.workId).toBe(1);
+  for (const next of [copyOfStore(directory), directory]) sales.push(await sellOnce(build, next, { logFormatMax: 5 }));
   const copies = [copyOfStore(directory), copyOfStore(directory)];
   for (const next of [directory, ...copies, copyOfStore(directory)]) sales.push(await sellOnce(build, next));
   expectRising(sales);

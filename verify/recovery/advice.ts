@@ -2,7 +2,7 @@
  * The operator. After a refused start it does only what the message says, so a message without a cure that works is a bug.
  * Each event names the cures that suit it, so a needless refusal is a bug too.
  */
-import { renameSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { type Code, type Deployment, mustSucceed } from "./deployment.ts";
 import type { Machine } from "./machine.ts";
 import { Violation } from "./record.ts";
@@ -18,10 +18,11 @@ export interface Cure {
 /** Starts the service, and follows each piece of advice at most once. Returns the cures that it took. */
 export async function bringUp({ service, note }: World, ...cures: readonly Cure[]): Promise<readonly Cure[]> {
   const followed = new Map<string, Cure>();
+  const all = service.setup.owner === undefined ? [fillEmptyStore, ...cures] : cures;
   for (;;) {
     const refusal = await service.start();
     if (refusal === undefined) return [...followed.values()];
-    const cure = cures.find(({ advice }) => advice.test(refusal));
+    const cure = all.find(({ advice }) => advice.test(refusal));
     const [words = "", value = ""] = cure?.advice.exec(refusal) ?? [];
     if (cure === undefined || followed.has(words)) throw new Violation("recovers", `no advice helps: ${refusal}`);
     note(`  follows "${words}"`);
@@ -31,7 +32,7 @@ export async function bringUp({ service, note }: World, ...cures: readonly Cure[
 }
 
 export const keepStore: Cure = {
-  advice: /BACKUP_TAKE_OVER=([\w-]+)/,
+  advice: /start once with BACKUP_TAKE_OVER=([\w-]+)/,
   follow(service, code) {
     service.added["BACKUP_TAKE_OVER"] = code;
   },
@@ -42,18 +43,24 @@ export const moveRowsAway: Cure = {
   follow: (_, path) => rmSync(path, { recursive: true }),
 };
 
+/** Without a name, a service that has lost its data does not restore itself. */
+const fillEmptyStore: Cure = {
+  advice: /((?:this store is empty|the store has no data, and is not restored).*)/,
+  follow: followRestore,
+};
+
 export const useNewPrefix: Cure = {
-  advice: /AUTO_RESTORE also needs a new prefix/,
-  follow: (service) => service.emptyStore(),
+  advice: /With these settings: (.*)/,
+  follow: followRestore,
 };
 
 /** `code` has written the archive's newest entries. */
 export function keepArchive(code: Code): Cure {
   return {
-    advice: /hawser restore (\S+) --(?:data NEW_DIR|etcd ETCD).*? --take-over/,
-    async follow(service, archive) {
+    advice: /To continue the archive's history, (.*?)\. To continue this store's/,
+    async follow(service, advice) {
       service.code = code;
-      await service.restore(archive, "--take-over");
+      await followRestore(service, advice);
     },
   };
 }
@@ -68,25 +75,25 @@ export function repairArchive(former: Code): Cure {
   };
 }
 
-/** Runs the command that the member with the highest entry has printed. */
-export const restoreLaterSnapshot: Cure = {
-  advice: /(To continue from the snapshot), run this/,
-  async follow(service) {
-    const offers = service.setup.machines.flatMap(({ lastWords = "" }) => {
-      const [, index, command] = /a snapshot of entry (\d+).*? hawser (restore .*?)\. /.exec(lastWords) ?? [];
-      return command === undefined ? [] : { index: Number(index), command };
-    });
-    const [latest] = offers.sort((a, b) => b.index - a.index);
-    mustSucceed(await service.hawser(...(latest?.command.split(" ") ?? [])));
-  },
-};
-
-export function restoreSnapshots({ volume }: Machine, aside: string): Cure {
+/** Follows the message of the machine with the newest snapshot. */
+export function restoreSnapshots(machine: Machine): Cure {
   return {
-    advice: /hawser restore SNAPSHOTS/,
-    async follow(service) {
-      renameSync(volume, aside);
-      await service.restore(aside);
-    },
+    advice: /(With these settings|If this member has the newest snapshot):/,
+    follow: (service, words) => followRestore(service, machine.lastWords?.split(words)[1] ?? ""),
   };
+}
+
+/** Pastes the command of the advice into a shell, and takes its settings. */
+async function followRestore(service: Deployment, advice: string): Promise<void> {
+  const [, command] = /`(.*?)`/.exec(advice) ?? [];
+  if (command !== undefined) {
+    const pasted = await service.paste(command);
+    const choices = [...pasted.printed.matchAll(/(\S+\.manifest) \(entry \d+ of (\S+)\)/g)];
+    const [, newest] = choices.toSorted((one, other) => `${other[2]}`.localeCompare(`${one[2]}`))[0] ?? [];
+    mustSucceed(
+      newest === undefined ? pasted : await service.paste(command.replace(/restore \S+/, `restore ${newest}`)),
+    );
+  }
+  for (const [, name = "", value] of advice.matchAll(/(ETCD_PREFIX|AUTO_RESTORE|BACKUP_TAKE_OVER)=([\w/-]+)/g))
+    service.added[name] = value;
 }

@@ -15,7 +15,10 @@ export interface Code {
 export interface Setup {
   readonly ledger: Ledger;
   readonly folder: string;
-  readonly owner: string;
+  /** Without a name, the deployment has no setting for its safety. */
+  readonly owner: string | undefined;
+  /** Begins the names of its payments. */
+  readonly name: string;
   readonly machines: readonly [Machine, ...Machine[]];
   readonly etcd: EtcdProcess | undefined;
   readonly archive: string | undefined;
@@ -36,13 +39,13 @@ export class Deployment {
     this.setup = setup;
   }
 
-  /** Starts the servers that are down. If any refuses, this stops all, and resolves with their messages. */
+  /** Starts the servers that are down. If any refuses, or waits for its archive, this stops all, and resolves with their messages. */
   async start(): Promise<string | undefined> {
     const { machines } = this.setup;
     const areReady = await Promise.all(machines.map((machine) => this.#supervise(machine)));
     if (!areReady.includes(false)) return undefined;
     await this.end("SIGTERM");
-    return machines.map(({ lastWords }) => lastWords).join("\n");
+    return machines.map(({ lastWords, archiveWait }) => archiveWait ?? lastWords).join("\n");
   }
 
   async end(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
@@ -77,6 +80,7 @@ export class Deployment {
 
   losePrefix(): void {
     this.#prefix += 1;
+    this.added["ETCD_PREFIX"] = this.setup.etcd && `${this.#prefix}/`;
   }
 
   /** Runs `hawser restore` into an empty store. */
@@ -94,6 +98,10 @@ export class Deployment {
     return this.setup.ledger.hawser(args, this.#environment());
   }
 
+  paste(command: string): Promise<Finished> {
+    return this.setup.ledger.shell(command, this.#environment());
+  }
+
   /** Runs a program with a server's settings and one flag. */
   async runOnce(code: Code, flag: string, machine: Machine = this.setup.machines[0]): Promise<void> {
     mustSucceed(await runNode([this.#install(code), flag], this.#settingsOf(machine)));
@@ -103,7 +111,7 @@ export class Deployment {
   async pay(): Promise<void> {
     const [machine] = this.setup.machines;
     for (const delayMs of [500, 0]) {
-      const name = `${this.setup.owner}-${++this.#paymentCount}`;
+      const name = `${this.setup.name}-${++this.#paymentCount}`;
       const call = () => machine.post<{ payment: Payment }>("/commands/Pay", { name, delayMs }, name);
       const { payment } = await waitFor("recovers", `${name} is answered`, call);
       this.record.answered(this.#withoutSurcharge(payment));
@@ -142,14 +150,16 @@ export class Deployment {
     return { ...payment, cents: payment.cents - (this.code.release - 1) * SURCHARGE };
   }
 
-  /** Resolves with whether the server gets ready. A member may exit while it waits for another one, so it gets more starts. */
+  /** Resolves with whether the server gets ready. A member of 0.4.0 may exit while it waits for another one, so it gets more starts. */
   async #supervise(machine: Machine): Promise<boolean> {
-    const isSettled = async () => !machine.isUp || (await machine.status())?.readiness.ready;
-    for (let starts = this.setup.etcd === undefined ? 1 : 3; starts > 0 && !machine.isUp; starts--) {
+    const { etcd, ledger } = this.setup;
+    const isSettled = async () =>
+      !machine.isUp || machine.archiveWait !== undefined || (await machine.status())?.readiness.ready;
+    for (let starts = etcd !== undefined && ledger.isOld ? 3 : 1; starts > 0 && !machine.isUp; starts--) {
       this.#launch(machine);
       await waitFor("recovers", `${machine.name} is ready, or exits`, isSettled);
     }
-    return machine.isUp;
+    return machine.isUp && machine.archiveWait === undefined;
   }
 
   #launch(machine: Machine): void {
@@ -191,7 +201,8 @@ export class Deployment {
       ADMIN_ADDRESS: addresses.admin,
       STATE_STORAGE: isOnDisk ? "disk" : "memory",
       ...(cluster ?? { DATA: volume }),
-      ...(archive && { BACKUP_TO: archive, BACKUP_OWNER: owner, BACKUP_SAME_DISK: "1", AUTO_RESTORE: "1" }),
+      ...(archive && { BACKUP_TO: archive, BACKUP_SAME_DISK: "1" }),
+      ...(archive && owner && { BACKUP_OWNER: owner, AUTO_RESTORE: "1" }),
       ...this.added,
     };
   }

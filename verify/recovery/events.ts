@@ -8,7 +8,6 @@ import {
   keepStore,
   moveRowsAway,
   repairArchive,
-  restoreLaterSnapshot,
   restoreSnapshots,
   useNewPrefix,
 } from "./advice.ts";
@@ -30,7 +29,6 @@ const withArchive = ({ hasArchive }: Profile) => hasArchive;
 export const events: Readonly<Record<string, Event>> = {
   restart: { run: restart },
   copy: { fits: onOneMachine, run: takeCopy },
-  "put-back-cp": { fits: onOneMachine, run: (world) => putBack(world, "cp") },
   "put-back-snapshot": { fits: onOneMachine, run: (world) => putBack(world, "snapshot") },
   "put-back-rsync": { fits: onOneMachine, run: (world) => putBack(world, "rsync") },
   "miss-mount": { fits: (profile) => onOneMachine(profile) && withArchive(profile), run: missMount },
@@ -101,12 +99,12 @@ async function missMount(world: World): Promise<void> {
   await startOutdated(world, unmounted);
 }
 
-/** The service starts before the archive's disk is mounted. Once it says that it has caught up, a restore must lack nothing. */
+/** The operator starts the service before the archive's disk is mounted. Once it says that it has caught up, a restore must lack nothing. */
 async function mountLate(world: World): Promise<void> {
   const { service } = world;
   await service.end(anySignal(world));
   const mount = unmountArchive(world);
-  await bringUp(world);
+  await giveUpArchive(world);
   await work(world);
   mount();
   await work(world);
@@ -114,7 +112,7 @@ async function mountLate(world: World): Promise<void> {
   await bringUp(world, useNewPrefix);
 }
 
-/** An older copy starts before the archive's disk is mounted. It must exit then, and leave the archive to the real store. */
+/** The operator starts an older copy before the archive's disk is mounted. It must exit then, and leave the archive to the real store. */
 async function mountUnderCopy(world: World): Promise<void> {
   const { service, random, copies, newPath } = world;
   const [machine] = service.setup.machines;
@@ -123,9 +121,9 @@ async function mountUnderCopy(world: World): Promise<void> {
   await service.end(anySignal(world));
   const real = newPath();
   renameSync(machine.volume, real);
-  copyVolume((copies.at(-1) as Saved).path, machine.volume, "cp");
+  copyVolume((copies.at(-1) as Saved).path, machine.volume, "snapshot");
   const mount = unmountArchive(world);
-  await bringUp(world);
+  await giveUpArchive(world);
   await service.archived();
   mount();
   await machine.post("/commands/Pay", { name: "lost", delayMs: 3_600_000 }, "lost");
@@ -144,7 +142,13 @@ async function loseEtcd(world: World): Promise<void> {
   await service.stop();
   mount();
   service.losePrefix();
-  await bringUp(world, restoreLaterSnapshot, keepStore);
+  await bringUp(world);
+}
+
+/** The start must wait for its archive, and the operator takes that for lost. */
+async function giveUpArchive(world: World): Promise<void> {
+  const followed = await bringUp(world, keepStore);
+  if (followed.length === 0) throw new Violation("right rows", "a store serves that was not compared with its archive");
 }
 
 /** The result mounts the disk again, and hides what is at its place. */
@@ -166,11 +170,12 @@ async function startOutdated(world: World, older: Saved): Promise<void> {
   if (service.setup.archive === undefined || followed.includes(keepStore)) service.record.payments = older.payments;
 }
 
-/** A second deployment gets production's settings, except for its name, while production is stopped or idle. */
+/** A second deployment gets production's settings, except for a name, while production is stopped or idle. */
 async function startStaging(world: World): Promise<void> {
   const { service, random } = world;
   const machine = await Machine.create("staging", service.setup.folder);
-  const staging = new Deployment({ ...service.setup, owner: "staging", machines: [machine], etcd: undefined });
+  const owner = service.setup.owner && "staging";
+  const staging = new Deployment({ ...service.setup, name: "staging", owner, machines: [machine], etcd: undefined });
   staging.code = service.code;
   staging.emptyStore();
   if (random.happens(0.7)) await service.stop();
@@ -272,19 +277,19 @@ async function restoreArchive(world: World): Promise<void> {
 
 /** etcd goes back to a state that names snapshots which the members have replaced since. */
 async function restoreEtcd(world: World): Promise<void> {
-  const { service, newPath } = world;
+  const { service } = world;
   const { etcd, folder, archive } = service.setup;
   const data = join(folder, "etcd");
   async function copyEtcd(from: string, to: string): Promise<void> {
     await etcd?.kill();
-    copyVolume(from, to, "cp");
+    copyVolume(from, to, "snapshot");
     await etcd?.restart();
   }
   await replaceSnapshots(world);
   const backup = saved(world);
   await copyEtcd(data, backup.path);
   await bringUp(world);
-  const fromSnapshots = restoreSnapshots(await replaceSnapshots(world), newPath());
+  const fromSnapshots = restoreSnapshots(await replaceSnapshots(world));
   await copyEtcd(backup.path, data);
   const followed = await bringUp(world, keepStore, fromSnapshots);
   // If etcd's backup still had the whole log, it is an older copy like any other.

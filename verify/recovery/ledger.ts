@@ -33,6 +33,12 @@ export class Ledger {
     return runNode([...loaderFlags, join(this.#sources, "cli/main.ts"), ...args], environment);
   }
 
+  /** Runs a line in a shell that has the command `hawser`. */
+  shell(line: string, environment: NodeJS.ProcessEnv): Promise<Finished> {
+    const words = [...loaderFlags, join(this.#sources, "cli/main.ts")].map((word) => `'${word}'`);
+    return runProgram("bash", ["-c", `hawser() { node ${words.join(" ")} "$@"; }; ${line}`], environment);
+  }
+
   async build(): Promise<void> {
     const schema = join(this.#folder, "schema.yaml");
     const { dependencies, peerDependencies } = JSON.parse(readFileSync(join(this.#sources, "package.json"), "utf8"));
@@ -62,8 +68,12 @@ export class Ledger {
 
 /** Runs the Node on the `PATH` of the environment. */
 export function runNode(args: readonly string[], env: NodeJS.ProcessEnv): Promise<Finished> {
+  return runProgram("node", args, env);
+}
+
+function runProgram(program: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<Finished> {
   return new Promise((resolve) => {
-    execFile("node", args, { env, timeout: 300_000, killSignal: "SIGKILL" }, (error, stdout, stderr) =>
+    execFile(program, args, { env, timeout: 300_000, killSignal: "SIGKILL" }, (error, stdout, stderr) =>
       resolve({ isOk: error === null, printed: stdout + stderr }),
     );
   });

@@ -13,6 +13,8 @@ export class Machine {
   process: OwnedProcess | undefined;
   /** What the last process has written to standard error, once it has exited. */
   lastWords: string | undefined;
+  /** What the last process has said if its start waits for its archive. */
+  archiveWait: string | undefined;
 
   static async create(name: string, folder: string): Promise<Machine> {
     return new Machine(name, folder, await freePorts(4));
@@ -33,12 +35,16 @@ export class Machine {
     const errors: string[] = [];
     const log = (line: string) => appendFileSync(`${this.volume}.log`, `${line}\n`);
     this.lastWords = undefined;
+    this.archiveWait = undefined;
     this.process = new OwnedProcess({
       program: "node",
       args: [program],
       environment,
-      onOutput(line) {
+      onOutput: (line) => {
         log(line);
+        // A wait for another member ends by itself.
+        if (line.includes('"archiveAwaited"') && !line.includes("MEMBERS="))
+          this.archiveWait = JSON.parse(line).problem;
         onLine(line);
       },
       onError(line) {

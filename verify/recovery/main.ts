@@ -22,6 +22,7 @@ const help = `npm run verify -- recovery [OPTIONS]
 --sources FOLDER  tests another checkout of hawser, from 0.4.0 on
 
 An odd seed keeps the state on disk, a multiple of 3 has three members, and a multiple of 5 has no archive.
+A multiple of 4 or 7 has the default settings, and the others have those of a new project.
 
 Events: ${Object.keys(events).join(", ")}`;
 
@@ -44,7 +45,12 @@ function parseOptions() {
 }
 
 async function runWorld(ledger: Ledger, folder: string, seed: number, steps: number, names: readonly string[]) {
-  const profile: Profile = { isOnDisk: seed % 2 === 1, isCluster: seed % 3 === 0, hasArchive: seed % 5 !== 0 };
+  const profile: Profile = {
+    isOnDisk: seed % 2 === 1,
+    isCluster: seed % 3 === 0,
+    hasArchive: seed % 5 !== 0,
+    hasDefaults: seed % 4 === 0 || seed % 7 === 0,
+  };
   const fitting = Object.entries(events).filter(
     ([name, { fits }]) => names.includes(name) && (fits?.(profile) ?? true),
   );
@@ -52,7 +58,7 @@ async function runWorld(ledger: Ledger, folder: string, seed: number, steps: num
   if (fitting.length === 0) return;
   await using world = await createWorld(ledger, folder, profile, new Random(seedFor(seed, "recovery")));
   await bringUp(world);
-  world.service.added["MUST_EXIST"] = "1";
+  if (!profile.hasDefaults) world.service.added["MUST_EXIST"] = "1";
   await work(world);
   for (let step = 0; step < steps; step++) {
     const [name, event] = world.random.pick(fitting);

@@ -10,6 +10,8 @@ export interface Profile {
   readonly isCluster: boolean;
   readonly isOnDisk: boolean;
   readonly hasArchive: boolean;
+  /** Whether it lacks `BACKUP_OWNER`, `AUTO_RESTORE` and `MUST_EXIST`. */
+  readonly hasDefaults: boolean;
 }
 
 /** A copy or a backup, with the code and the payments of its time. */
@@ -35,7 +37,8 @@ export async function createWorld(ledger: Ledger, folder: string, profile: Profi
   const { isOnDisk } = profile;
   const etcd = profile.isCluster ? await startEtcd(join(folder, "etcd")) : undefined;
   const archive = profile.hasArchive ? join(folder, "archive") : undefined;
-  const service = new Deployment({ ledger, folder, owner: "production", machines, etcd, archive, isOnDisk });
+  const owner = profile.hasDefaults ? undefined : "production";
+  const service = new Deployment({ ledger, folder, name: "production", owner, machines, etcd, archive, isOnDisk });
   let pathCount = 0;
   return {
     service,

@@ -47,6 +47,7 @@ const fullCommands: readonly Check[] = [
   verify("simulate-etcd --mutations --seeds 1500", [...etcd, "verify/etcd-simulation"]),
   verify("releases --seed 1 --seeds 12 --worlds 2", releases),
   verify("recovery --seed 3 --seeds 5", recovery),
+  verify("recovery --seed 12 --seeds 1", recovery),
   // With an odd seed etcd keeps the snapshots, and with an even one the servers do.
   verify("nemesis --seed 1", nemesis),
   verify("nemesis --seed 2 --engine etcd --seconds 120", nemesis),

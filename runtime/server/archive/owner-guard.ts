@@ -99,7 +99,8 @@ export class OwnerGuard {
       });
     }
     this.#admittedUnder = record;
-    if (record.owner !== undefined) this.#store.recorded({ name: archive.name, nonce: record.owner.nonce });
+    const { index } = store.history;
+    if (record.owner !== undefined) this.#store.recorded({ name: archive.name, nonce: record.owner.nonce, index });
   }
 
   /** Whether a newer record exists. This costs one request, so it can precede each upload. */

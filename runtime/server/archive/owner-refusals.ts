@@ -8,6 +8,7 @@ import {
   hasAllEntries,
   type Objection,
   type OwnerRecord,
+  UNNAMED,
 } from "./history/ownership.ts";
 import type { Branch, ChainNode } from "./history/tree.ts";
 import { lastFileOf } from "./names.ts";
@@ -21,9 +22,9 @@ export function takeOverCode({ record, tree }: ArchiveView, deployment: string):
   return codeOf([deployment, record.number, tree.nodes[0]?.chain.name]);
 }
 
-/** The value of `BACKUP_TAKE_OVER` that lets a store begin its archive anew. The new record has another nonce. */
-export function newArchiveCode({ nonce }: OwnedArchive, deployment: string): string {
-  return codeOf([deployment, nonce]);
+/** The value of `BACKUP_TAKE_OVER` that lets a store begin its archive anew. The log then records the new archive, which changes it. */
+export function newArchiveCode({ nonce, index }: OwnedArchive, deployment: string): string {
+  return codeOf([deployment, nonce, index]);
 }
 
 function codeOf(facts: readonly unknown[]): string {
@@ -49,6 +50,7 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
   const restore = restoreAdvice(place, view, {
     isEmpty: store.history.index === 0,
     takesOver: objection !== "otherDeployment",
+    code: takeOverCode(view, store.deployment),
   });
   const takeOver = takeOverAdvice(view, store.deployment);
   const forArchive = `To continue the archive's history, ${restore}`;
@@ -106,6 +108,8 @@ export function refusedRestore(view: ArchiveView, deployment: string): Ownership
 
 export function ownerProblem({ owner }: OwnerRecord, deployment: string): string {
   if (owner === undefined) return "the archive has no intact record of its owner";
+  if (owner.deployment === UNNAMED && deployment === UNNAMED)
+    return "this server has no BACKUP_OWNER, so it may be any copy of the service's settings";
   return `the archive belongs to the deployment ${owner.deployment}, and this server's BACKUP_OWNER is ${deployment} (all members of a cluster need the same)`;
 }
 

@@ -20,6 +20,8 @@ interface Situation {
   /** An empty store is filled where it is. Any other is kept. */
   readonly isEmpty: boolean;
   readonly takesOver: boolean;
+  /** The `BACKUP_TAKE_OVER` with which any deployment may restore itself. */
+  readonly code?: string;
 }
 
 /** A clause such as "run `…`, and start again". `view` is the archive's, if it was read. */
@@ -41,6 +43,11 @@ export function restoreAdvice(place: StorePlace, view: ArchiveView | undefined, 
   if (clusterFlags === undefined)
     return `run ${commands("", [])} with the flags for an empty store (hawser restore --help), and start on that store`;
   const prefix = situation.isEmpty ? clusterFlags.prefix : clusterFlags.prefix.replace(/\/?$/, `${suffix}/`);
+  // Only the members together know whether one of them has a snapshot that is newer than the archive.
+  if (clusterFlags["snapshots"] !== undefined && live.length <= 1 && (situation.takesOver || situation.code)) {
+    const code = situation.code === undefined ? "" : ` BACKUP_TAKE_OVER=${situation.code}`;
+    return `stop all members, and start them with ETCD_PREFIX=${quoted(prefix)} AUTO_RESTORE=1${code}`;
+  }
   const flags = Object.entries({ ...clusterFlags, prefix }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, quoted(value)],
   );
