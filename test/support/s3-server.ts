@@ -1,6 +1,8 @@
+import assert from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CreateBucketCommand, S3Client } from "@aws-sdk/client-s3";
 import { describe, onTestFinished, vi } from "vitest";
@@ -59,9 +61,15 @@ export async function s3Server(
   vi.stubEnv("AWS_ACCESS_KEY_ID", credentials.accessKey);
   vi.stubEnv("AWS_SECRET_ACCESS_KEY", credentials.secretKey);
   vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
-  let child: ChildProcess;
+  let child!: ChildProcess;
+  let errors = "";
   const start = () => {
-    child = spawn(programs[kind], args, { cwd: directory, stdio: "ignore" });
+    // pyenv chooses the Python of a program by the current directory, and moto need not be installed for the project's.
+    const cwd = kind === "moto" ? tmpdir() : directory;
+    child = spawn(programs[kind], args, { cwd, stdio: ["ignore", "ignore", "pipe"] });
+    child.stderr?.on("data", (text) => {
+      errors = `${errors}${text}`.slice(-2_000);
+    });
     endWithThisProcess(child);
   };
   const kill = async () => {
@@ -70,8 +78,9 @@ export async function s3Server(
   atEnd(() => kill().then(() => void vi.unstubAllEnvs()));
   start();
   const client = new S3Client({ endpoint, forcePathStyle: true, region: "us-east-1" });
-  await eventually(() => client.send(new CreateBucketCommand({ Bucket: "backups" })));
+  await eventually(() => child.exitCode ?? client.send(new CreateBucketCommand({ Bucket: "backups" })));
   client.destroy();
+  assert.equal(child.exitCode, null, `${programs[kind]} has exited: ${errors}`);
   return {
     address: `s3://backups/my shop?endpoint=${endpoint}`,
     port,
