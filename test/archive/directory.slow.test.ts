@@ -466,6 +466,7 @@ test.each([
   [{ to: "gs://bucket" }, "cannot be at gs://"],
   [{ to: "s3://id:secret@bucket/shop" }, "Credentials belong in AWS_ACCESS_KEY_ID"],
   [{ to: "s3://bucket/shop?endpont=x" }, "s3://BUCKET/PREFIX"],
+  [{ to: "s3://bucket/shop?endpoint=http://127.0.0.1:1&style=host" }, "style=virtual"],
   [{ to: join("a", "b"), key: "short" }, "needs 32 characters"],
   [{ to: "a", keepDays: 0 }, "a whole number from 1"],
 ])("the option %j is refused", async (continuousBackup, problem) => {

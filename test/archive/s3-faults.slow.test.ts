@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import dns from "node:dns";
 import { once } from "node:events";
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
@@ -11,11 +12,13 @@ import { limits, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
+import type { Chain } from "../../runtime/server/archive/names.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { watchHashedLengths } from "../support/hashed-lengths.ts";
 import { Notebook } from "../support/notebook.ts";
 import { order } from "../support/operator-stage.ts";
 import { describeWithS3, type S3Server, s3Server } from "../support/s3-server.ts";
+import type { Untyped } from "../support/short-project.ts";
 import { until } from "../support/until.ts";
 import { at, commandsIn, freshStage, restore, saying, shiftClock, start } from "./stage.ts";
 
@@ -128,6 +131,124 @@ describeWithS3("behind a faulty proxy", (kind) => {
     const record = await archive.replaceOwner(before, claimant);
     await expect(archive.replaceOwner(before, claimant)).rejects.toMatchObject({ code: "ERR_ARCHIVE_NOT_OWNED" });
     expect(await archive.ownerRecord()).toEqual(record);
+  });
+
+  /** Stores the file of a conditional write by a plain one. */
+  const ignoringCondition: Fault = async ({ url = "", headers }, response, relay) => {
+    if (headers["if-none-match"] === undefined) return relay();
+    const [, Bucket, ...key] = new URL(url, "http://127.0.0.1").pathname.split("/");
+    const Body = Buffer.concat(await response.req.toArray());
+    const { ETag = "" } = await admin.send(new sdk.PutObjectCommand({ Bucket, Key: key.join("/"), Body }));
+    return response.writeHead(200, { etag: ETag }).end();
+  };
+
+  test("of several takeovers at once one wins, although the provider ignores the condition", async () => {
+    const { Bucket, to } = await bucket();
+    const archive = archiveAt(to);
+    const before = await archive.ownerRecord();
+    let [waitingCount, endedCount] = [0, 0];
+    let lastWrite: Promise<unknown> = Promise.resolve();
+    // Every writer has checked that the record is missing, and each reads its write back before the next one arrives.
+    fault = async (asked, response, relay) => {
+      if (asked.headers["if-none-match"] === undefined) return relay();
+      const position = waitingCount++;
+      lastWrite = lastWrite.then(async () => {
+        await until(() => waitingCount === 3 && endedCount === position);
+        await ignoringCondition(asked, response, relay);
+      });
+      return lastWrite;
+    };
+    const takeOver = () => archive.replaceOwner(before, claimant).finally(() => endedCount++);
+    const outcomes = await Promise.allSettled([takeOver(), takeOver(), takeOver()]);
+    const won = outcomes.filter((outcome) => outcome.status === "fulfilled");
+    expect(won.map(({ value }) => value)).toEqual([await archive.ownerRecord()]);
+    const { Contents = [] } = await admin.send(new sdk.ListObjectsV2Command({ Bucket }));
+    expect(Contents.map(({ Key }) => Key)).toEqual(["shop/owner/000001"]);
+  });
+
+  test("a provider whose listings lag behind gets no owner, and the error says why", async () => {
+    const archive = archiveAt((await bucket()).to);
+    const before = await archive.ownerRecord();
+    fault = ({ url = "" }, response, relay) =>
+      url.includes("list-type")
+        ? response.end("<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>")
+        : relay();
+    await expect(archive.replaceOwner(before, claimant)).rejects.toThrow("listing lacks a file that was just stored");
+    fault = undefined;
+    expect(await archive.ownerRecord()).toEqual(before);
+  });
+
+  test.each([
+    ["fails too", { deployment: "shop" }],
+    ["wins", undefined],
+  ])("after a conflict with a write that %s, a takeover learns who has won", async (_, owner) => {
+    const { Bucket, to } = await bucket();
+    const archive = archiveAt(to);
+    const before = await archive.ownerRecord();
+    fault = async ({ headers }, response, relay) => {
+      if (headers["if-none-match"] === undefined) return relay();
+      fault = undefined;
+      if (owner === undefined)
+        await admin.send(new sdk.PutObjectCommand({ Bucket, Key: "shop/owner/000001", Body: "x" }));
+      return refuse(response, 409, "ConditionalRequestConflict");
+    };
+    const outcome = await archive.replaceOwner(before, claimant).catch((error: unknown) => error);
+    expect(outcome).toMatchObject(owner ? { owner } : { code: "ERR_ARCHIVE_NOT_OWNED" });
+    expect(await archive.ownerRecord()).toMatchObject({ number: 1, owner });
+  });
+
+  test("a file that is missing counts as deleted, but a missing bucket does not", async () => {
+    const archive = archiveAt((await bucket()).to);
+    const chain = { name: "chain" } as Chain;
+    await archive.write("chain/part-1-000001", { type: "BackupPart", bytes: randomBytes(10) });
+    const refusing = (code: string): Fault => {
+      return ({ method }, response, relay) => (method === "DELETE" ? refuse(response, 404, code) : relay());
+    };
+    fault = refusing("NoSuchBucket");
+    await expect(archive.remove(chain)).rejects.toThrow("NoSuchBucket");
+    fault = refusing("NoSuchKey");
+    expect(await archive.remove(chain)).toBe(true);
+  });
+
+  test("a provider that wants the bucket in the host name gets it, with the address that the refusal names", async () => {
+    const { Bucket, to } = await bucket();
+    // Every name leads to the proxy, and no resolver is asked.
+    const lookup = vi.spyOn(dns, "lookup").mockImplementation(((_: string, __: object, found: Untyped) => {
+      found(null, [{ address: "127.0.0.1", family: 4 }]);
+    }) as Untyped);
+    cleanup(() => lookup.mockRestore());
+    fault = ({ headers, url = "" }, response) =>
+      headers.host?.startsWith(`${Bucket}.localhost:`) && url.startsWith("/?")
+        ? response.end("<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>")
+        : refuse(response, 403, "SecondLevelDomainForbidden");
+    const named = to.replace("127.0.0.1", "localhost");
+    await expect(archiveAt(named).chains()).rejects.toThrow("add style=virtual");
+    expect(await archiveAt(`${named}&style=virtual`).chains()).toEqual([]);
+  });
+
+  // Only moto accepts the signatures of a session that it has not issued.
+  test.runIf(kind === "moto")("a directory bucket takes a backup, and gives it back", async () => {
+    const name = "shop--use1-az4--x-s3";
+    await fetch(`http://127.0.0.1:${s3.port}/${name}`, { method: "PUT" });
+    const to = (await bucket()).to.replace(/bucket-\d+/, name);
+    const session = `<AccessKeyId>a</AccessKeyId><SecretAccessKey>b</SecretAccessKey><SessionToken>c</SessionToken>
+      <Expiration>${new Date(Date.now() + 300_000).toJSON()}</Expiration>`;
+    const refused: string[] = [];
+    fault = (asked, response, relay) => {
+      const { url = "", headers } = asked;
+      // The library doubles the slash after such a bucket if the endpoint is an IP address.
+      asked.url = url.replace("//", "/");
+      const query = new URL(url, "http://127.0.0.1").searchParams;
+      if (query.has("session"))
+        return response.end(`<CreateSessionResult><Credentials>${session}</Credentials></CreateSessionResult>`);
+      if ((query.get("prefix") ?? "/").endsWith("/") && headers["content-md5"] === undefined) return relay();
+      refused.push(url);
+      return refuse(response, 400, "InvalidRequest");
+    };
+    await (await run(to, "a", { owner: "shop" })).stop();
+    await (await run(to, "b", { owner: "shop" })).stop();
+    expect((await restore(to, "--data", at("restored"))).code).toBe(0);
+    expect([await commandsIn("restored"), refused]).toEqual(["a,b", []]);
   });
 
   test("an older copy leaves no file in a bucket that gets its archive back during an upload", async () => {

@@ -26,7 +26,7 @@ import {
   type SnapshotFile,
 } from "./names.ts";
 import type { OnRetry, Place } from "./place.ts";
-import { S3Error, statusOf } from "./s3-connection.ts";
+import { hasStatus, S3Error } from "./s3-connection.ts";
 import { s3Place } from "./s3-place.ts";
 import { DamagedFileError, isEncrypted, isForeign, seal, sealPlain, unseal, unsealPlain } from "./sealing.ts";
 
@@ -247,5 +247,5 @@ function placeAt(address: string, onRetry: OnRetry | undefined): Place {
 }
 
 function isForbidden(error: unknown): boolean {
-  return error instanceof S3Error ? statusOf(error.cause ?? error) === 403 : errorCodeOf(error) === "EACCES";
+  return hasStatus(error, 403) || errorCodeOf(error) === "EACCES";
 }

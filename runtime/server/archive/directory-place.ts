@@ -10,7 +10,7 @@ import type { Place } from "./place.ts";
  */
 export function directoryPlace(directory: string): Place {
   const root = resolve(directory);
-  const namesIn = (folder: string) => readdir(join(root, folder)).catch(ifMissing([]));
+  const namesIn = (folder: string) => lookUp(join(root, folder), (path) => readdir(path)).catch(ifMissing([]));
   return {
     name: root,
     async makeFolder(folder) {
@@ -30,7 +30,8 @@ export function directoryPlace(directory: string): Place {
       const draft = `${target}.${randomUUID()}.new`;
       await writeFlushed(draft, bytes, "w");
       try {
-        // A link never replaces a file. A file system without links gets the file in place, where a crash can leave it damaged.
+        // A link never replaces a file. Without links, the exclusive creation chooses one writer too. A crash can then leave
+        // the file incomplete, which its checksum shows.
         await link(draft, target).catch(() => writeFlushed(target, bytes, "wx"));
       } catch (error) {
         // Losing the race is no error. The caller reads the file back to learn who has won.
@@ -40,8 +41,8 @@ export function directoryPlace(directory: string): Place {
       }
       await syncDirectory(dirname(target));
     },
-    read: (path) => readFile(join(root, path)).catch(ifMissing(undefined)),
-    has: (path) => stat(join(root, path)).then(() => true, ifMissing(false)),
+    read: (path) => lookUp(join(root, path), (file) => readFile(file)).catch(ifMissing(undefined)),
+    has: (path) => lookUp(join(root, path), stat).then(() => true, ifMissing(false)),
     folders: () => namesIn(""),
     files: async (folder, prefix = "") => (await namesIn(folder)).filter((name) => name.startsWith(prefix)),
     async remove(folder, names) {
@@ -51,6 +52,21 @@ export function directoryPlace(directory: string): Place {
     device: () => stat(root).then(({ dev }) => dev, ifMissing(undefined)),
     close() {},
   };
+}
+
+/**
+ * An NFS client remembers for up to a minute that a name is missing, although another machine has created it. So a missing
+ * name is tried again after its directory has been opened, which makes the client ask the server whether that has changed.
+ */
+async function lookUp<Result>(path: string, use: (path: string) => Promise<Result>): Promise<Result> {
+  try {
+    return await use(path);
+  } catch (error) {
+    if (errorCodeOf(error) !== "ENOENT" || dirname(path) === path) throw error;
+    // The directory may be missing too, or permit only a search. The second try then gives the right error.
+    await lookUp(dirname(path), async (parent) => (await open(parent, "r")).close()).catch(() => {});
+    return use(path);
+  }
 }
 
 async function writeFlushed(path: string, bytes: Uint8Array, flags: "w" | "wx"): Promise<void> {

@@ -6,6 +6,14 @@ import { limits } from "../limits.ts";
 export type Sdk = typeof import("@aws-sdk/client-s3");
 type Client = InstanceType<Sdk["S3Client"]>;
 
+/** Where the requests go. The environment gives what is `undefined`. */
+export interface Provider {
+  readonly endpoint: string | undefined;
+  readonly region: string | undefined;
+  /** Whether an endpoint gets the bucket in the path, and not in front of its host name. AWS's own ones get the latter. */
+  readonly hasPathStyle: boolean;
+}
+
 /** What one try of a request works with. */
 export interface Attempt {
   readonly client: Client;
@@ -34,17 +42,19 @@ export class S3Connection {
   readonly #sdk: Sdk;
   readonly #endpoint: string | undefined;
   readonly #region: string | undefined;
+  readonly #hasPathStyle: boolean;
   readonly #closing = new AbortController();
   readonly #running = new Map<AbortController, Client>();
   #client: Client;
   /** A profile's region may be meant for AWS, while the archive is at a provider that refuses it. */
   #usesProfileRegion = true;
 
-  constructor(sdk: Sdk, endpoint: string | undefined, region: string | undefined) {
+  constructor(sdk: Sdk, { endpoint, region, hasPathStyle }: Provider) {
     const { AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL, AWS_REGION, AWS_DEFAULT_REGION } = process.env;
     this.#sdk = sdk;
     this.#endpoint = endpoint ?? (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL || undefined);
     this.#region = region ?? (AWS_REGION || AWS_DEFAULT_REGION || undefined);
+    this.#hasPathStyle = hasPathStyle;
     this.#client = this.#newClient();
   }
 
@@ -125,7 +135,7 @@ export class S3Connection {
     return new S3Client({
       ...kept,
       ...fromFiles,
-      ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
+      ...(endpoint !== undefined && { endpoint, forcePathStyle: this.#hasPathStyle }),
       region: this.#region ?? (this.#usesProfileRegion ? ofProfile : DEFAULT_REGION),
       followRegionRedirects: true,
       // Each file has a checksum of its own, and many stores refuse those that the library adds by default.
@@ -223,7 +233,17 @@ function* slicesOf(bytes: Uint8Array): Generator<Uint8Array> {
   for (let from = 0; from < bytes.length; from += SLICE_BYTES) yield bytes.subarray(from, from + SLICE_BYTES);
 }
 
-export function statusOf(error: unknown): number | undefined {
+/** Whether a request has failed with this HTTP status. */
+export function hasStatus(error: unknown, status: number): boolean {
+  return error instanceof S3Error && statusOf(error.cause ?? error) === status;
+}
+
+/** Whether a request has failed with this code of S3. */
+export function hasCode(error: unknown, code: string): boolean {
+  return error instanceof S3Error && error.cause instanceof Error && error.cause.name === code;
+}
+
+function statusOf(error: unknown): number | undefined {
   const { $metadata, $response } = error as { $metadata?: { httpStatusCode?: number }; $response?: Message };
   return $metadata?.httpStatusCode ?? $response?.statusCode;
 }
@@ -244,7 +264,8 @@ function described(thrown: unknown): S3Error {
   if (status === undefined) return new S3Error(message, error.name !== "CredentialsProviderError", error);
   if (error.Code === undefined) return new S3Error(`status ${status}, and no complete answer from S3`, true, error);
   const isPassing = status >= 500 || status === 408 || status === 429 || error.Code === "RequestTimeout";
-  return new S3Error(`status ${status}, ${error.Code}: ${message}`, isPassing, error);
+  const cure = WRONG_STYLE.has(error.Code) ? " (add style=virtual to the query of the archive's address)" : "";
+  return new S3Error(`status ${status}, ${error.Code}: ${message}${cure}`, isPassing, error);
 }
 
 const DEFAULT_REGION = "us-east-1";
@@ -253,6 +274,8 @@ const WRONG_REGION: ReadonlySet<string> = new Set([
   "InvalidRegion",
   "InvalidRegionName",
 ]);
+/** How Alibaba OSS and Tencent COS refuse a bucket in the path. */
+const WRONG_STYLE: ReadonlySet<string> = new Set(["SecondLevelDomainForbidden", "PathStyleDomainForbidden"]);
 /**
  * An upload is sent in slices, each of which restarts the idle timeout. So a slow connection does not count as silent.
  */

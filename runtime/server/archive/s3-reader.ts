@@ -3,13 +3,15 @@ import { setTimeout as delay } from "node:timers/promises";
 import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
 import { limits } from "../limits.ts";
 import type { OnRetry } from "./place.ts";
-import { type Attempt, type S3Connection, S3Error, type Sdk, statusOf } from "./s3-connection.ts";
+import { type Attempt, hasCode, hasStatus, type S3Connection, S3Error, type Sdk } from "./s3-connection.ts";
 import { FILE_BYTES_MAX } from "./sealing.ts";
 
 interface S3Folder {
   readonly sdk: Sdk;
   readonly Bucket: string;
   readonly prefix: string;
+  /** Such a bucket lists only whole folders. */
+  readonly isDirectoryBucket: boolean;
 }
 
 /** Reads files and listings below a prefix. With `onRetry`, it repeats a failed read for some minutes. */
@@ -52,9 +54,8 @@ export class S3Reader {
       }
       return Buffer.concat(pieces);
     };
-    const isMissing = (error: unknown) => error instanceof S3Error && error.cause instanceof sdk.NoSuchKey;
     return this.#withRetries(path, get, () => sizeMax).catch((error) =>
-      isMissing(error) ? undefined : Promise.reject(error),
+      hasCode(error, "NoSuchKey") ? undefined : Promise.reject(error),
     );
   }
 
@@ -63,24 +64,31 @@ export class S3Reader {
     const { sdk, Bucket, prefix } = this.#folder;
     const head = ({ client, options, watch }: Attempt) =>
       client.send(watch(new sdk.HeadObjectCommand({ Bucket, Key: prefix + path })), options);
-    let status: number | undefined;
+    let isForbidden = false;
     try {
       if (!this.#onlyLists && (await this.#connection.request(head)).ETag) return true;
     } catch (error) {
-      status = statusOf((error as S3Error).cause ?? error);
+      isForbidden = hasStatus(error, FORBIDDEN);
     }
-    const isListed = (await this.list("", path, "files")).includes(path);
+    const isListed = await this.isListed(path);
     // Credentials that may only write and list would get this refusal for every file, so later calls save the request.
-    this.#onlyLists ||= isListed && status === FORBIDDEN;
+    this.#onlyLists ||= isListed && isForbidden;
     return isListed;
   }
 
+  async isListed(path: string): Promise<boolean> {
+    const [folder, name = ""] = path.split("/");
+    return (await this.list(`${folder}/`, name, "files")).includes(name);
+  }
+
+  /** The names that begin with `start`. `folder` is empty, or ends with a slash. */
   async list(folder: string, start: string, kind: "folders" | "files"): Promise<readonly string[]> {
-    const { sdk, Bucket, prefix } = this.#folder;
+    const { sdk, Bucket, prefix, isDirectoryBucket } = this.#folder;
+    const Prefix = prefix + folder + (isDirectoryBucket ? "" : start);
     const names: string[] = [];
     let ContinuationToken: string | undefined;
     do {
-      const input = { Bucket, Prefix: prefix + folder + start, Delimiter: "/", ContinuationToken };
+      const input = { Bucket, Prefix, Delimiter: "/", ContinuationToken };
       const page = await this.#withRetries(
         `the listing of ${folder || "its chains"}`,
         async ({ client, options, watch }) => {
@@ -99,7 +107,7 @@ export class S3Reader {
         throw new Error("the provider has cut a listing short, and gives no token for the rest of ListObjectsV2");
       ContinuationToken = next;
     } while (ContinuationToken);
-    return names;
+    return names.filter((name) => name.startsWith(start));
   }
 
   /** `received` counts the bytes so far. A read that advances is never abandoned. */
