@@ -255,6 +255,8 @@ export interface Application {
   readonly watchesHome?: boolean | undefined;
   /** @internal The server's option. With it, a snapshot may replace one of the same entry, as after a conversion. */
   readonly stateStorage?: "memory" | "disk" | undefined;
+  /** @internal Whether this member's disk is full or damaged, so that it should lead only if no other member does. */
+  hasBadDisk?(): boolean;
   /** Called when another process already runs under this member's name, and again when it no longer does. */
   onNameTaken?(isTaken: boolean): void;
   /**

@@ -7,6 +7,7 @@ import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-
 import { count } from "../support/club.ts";
 import { pretendFreeSpace } from "../support/free-space.ts";
 import { administer, base64, describeWithEtcd } from "../support/real-etcd.ts";
+import { until } from "../support/until.ts";
 import { Cluster, flipBit, largestFileIn, problemsOfServer } from "./cluster.ts";
 
 describeWithEtcd("a leader with its state on disk", () => {
@@ -47,6 +48,29 @@ describeWithEtcd("a leader with its state on disk", () => {
     await cluster.expectRows();
     expect(problemsOfServer(cluster.server("a"))).toHaveProperty("storage_fills_up");
     expect(problemsOfServer(cluster.server("a"))).not.toHaveProperty("tables_full");
+  });
+
+  test("is followed by a member with space, and by one without only if no other runs", async () => {
+    const cluster = await Cluster.create(etcd.endpoints);
+    pretendFreeSpace((name) => cluster.directoryOf(name), { a: 1_000, b: 50, c: 1_000 });
+    await cluster.startAll();
+    const isLeader = (name: "a" | "b" | "c") => cluster.server(name).leadership.role === "leader";
+    await expect(cluster.server("a").moveLeadership({ to: "b" })).rejects.toThrow("its disk is full");
+    for (const [leader, successor] of [
+      ["a", "c"],
+      ["c", "a"],
+      ["a", "c"],
+      ["c", "a"],
+    ] as const) {
+      await cluster.stop(leader);
+      await until(() => isLeader(successor) || isLeader("b"));
+      expect(isLeader("b")).toBe(false);
+      await cluster.grow();
+      await cluster.start(leader);
+    }
+    await cluster.stop("c");
+    await cluster.stop("a");
+    await until(() => isLeader("b"));
   });
 
   test.each(["gone", "damaged"])("hands over to a member that runs if its state is %s", async (fault) => {

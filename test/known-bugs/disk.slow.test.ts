@@ -3,13 +3,9 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ServerOptions, startServer } from "hawser/server";
-import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished } from "vitest";
-import { freePort } from "../support/child-server.ts";
 import { newDirectory } from "../support/directories.ts";
-import { pretendFreeSpace } from "../support/free-space.ts";
-import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 import { eventually, until } from "../support/until.ts";
@@ -93,37 +89,4 @@ knownBug("index-blocks", "new code replays a command that did without the index"
   await project.edit("indexes: {}", "indexes: { byName: name }").release();
   const { reports } = await start(await project.build(), directory);
   return () => expect(reports).not.toContain("indexBlocks");
-});
-
-describeWithEtcd("a cluster", () => {
-  knownBug("full-leader", "one of three members is short of space while leaders restart", async () => {
-    const [build, root, { endpoints }] = [
-      await (await Project.released(schema)).build(),
-      newDirectory(),
-      await startEtcd(1),
-    ];
-    const address = async () => `tcp://127.0.0.1:${await freePort()}`;
-    const members = { a: await address(), b: await address(), c: await address() };
-    pretendFreeSpace((name) => join(root, name), { a: 1_000, b: 50, c: 1_000 });
-    const startMember = (memberId: keyof typeof members) => {
-      const snapshots = { directory: join(root, memberId), address: "http://127.0.0.1:0" };
-      const engine = etcdEngine({ endpoints, memberId, snapshots });
-      return start(build, snapshots.directory, { memberId, members, address: members[memberId], engine });
-    };
-    const running = { a: await startMember("a"), b: await startMember("b"), c: await startMember("c") };
-    let refusal: unknown;
-    // Chance decides who wins an election.
-    for (let round = 1; round <= 30 && refusal === undefined; round++) {
-      const findLeader = () => (["a", "c"] as const).find((name) => running[name].server.leadership.role === "leader");
-      await until(() => findLeader() !== undefined);
-      const leader = findLeader() as "a" | "c";
-      await running[leader].stop();
-      await running.b.client.fill({ count: round, name: "item" }).catch((error: Error) => {
-        expect(error.message).toContain("more disk space");
-        refusal = error;
-      });
-      running[leader] = await startMember(leader);
-    }
-    return () => expect(refusal).toBeUndefined();
-  });
 });

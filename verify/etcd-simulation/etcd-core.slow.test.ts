@@ -15,6 +15,7 @@ class Harness {
   readonly effects: EtcdEffect[] = [];
   readonly calls: { readonly callId: number; readonly transaction: Transaction }[] = [];
   answers = true;
+  hasBadDisk = false;
   nowMs = 0;
   readonly member: EtcdCore;
   #watchId = 0;
@@ -30,6 +31,7 @@ class Harness {
     this.member = new EtcdCore({
       memberId,
       hosts: () => this.hosts,
+      hasBadDisk: () => this.hasBadDisk,
       prefix: "",
       electionTimeoutMs: 1_000,
       barrier: "write",
@@ -131,6 +133,49 @@ test("a member that is alone starts, leads, and appends", () => {
   expect(harness.of("leadership")).toMatchObject([{ leadership: { role: "leader", term: 4 } }]);
   expect(harness.of("settle")).toMatchObject([{ outcome: { type: "committed", position: { index: 1, term: 4 } } }]);
   expect(harness.of("settleBarrier")).toMatchObject([{ outcome: { type: "reached", index: 1 } }]);
+});
+
+describe("a member with a bad disk", () => {
+  /** A member of the same store that has started. With 0 it has the shortest wait, and with 1 the longest. */
+  function follower(memberId: string, randomValue: number, hasBadDisk: boolean): Harness {
+    const member = Object.assign(new Harness(memberId, randomValue), { store: harness.store, hasBadDisk });
+    member.step({ type: "start" });
+    return member;
+  }
+
+  function msUntilLeading(member: Harness): number {
+    member.watch();
+    while (member.member.leadership.role !== "leader" && member.nowMs < 10_000) member.pass(10);
+    return member.nowMs;
+  }
+
+  test.each([
+    ["has resigned", "bob", true],
+    ["is silent", "bob", false],
+    ["was its own earlier process", "alice", false],
+  ])("claims after the slowest healthy member if the leader %s", (_, memberId, resigns) => {
+    const [healthyMs = 0, badMs = 0] = [false, true].map((hasBadDisk) => {
+      harness = new Harness();
+      harness.lead();
+      const member = hasBadDisk ? follower(memberId, 0, true) : follower("carol", 0.999, false);
+      if (resigns) harness.step({ type: "handOver", timeoutMs: 1_000 });
+      return msUntilLeading(member);
+    });
+    expect(badMs).toBeGreaterThanOrEqual(healthyMs + 500);
+    expect(badMs).toBeLessThanOrEqual(2_000);
+  });
+
+  test("follows an invitation only once its disk is good", () => {
+    harness.lead();
+    const member = follower("bob", 0, true);
+    harness.step({ type: "invite", memberId: "bob", timeoutMs: 1_000 });
+    member.watch();
+    member.pass(100);
+    expect(member.member.leadership.role).toBe("follower");
+    member.hasBadDisk = false;
+    member.pass(100);
+    expect(member.member.leadership.role).toBe("leader");
+  });
 });
 
 test("the log is not cut if a promise on which this relies is withdrawn meanwhile", () => {

@@ -318,6 +318,7 @@ export class EtcdEngine implements ConsensusEngine {
       this.#core = new EtcdCore({
         memberId,
         hosts: () => this.#application?.members?.() ?? NOBODY,
+        hasBadDisk: () => this.#application?.hasBadDisk?.() === true,
         prefix,
         electionTimeoutMs,
         barrier: checked.barrier,

@@ -50,7 +50,7 @@ export function* moveLeadership(parts: StoppingParts, move: Move): Procedure<Mem
       // successor.
       if (successor !== undefined && (move.to ?? successor) === successor) return successor;
       assertLeading();
-      problems.set(memberId, obstacle ?? "has not taken over in time");
+      problems.set(memberId, obstacle ?? "has not taken over in time: it is slow, or its disk is full or damaged");
     }
     if (problems.size === candidates.length || member.now >= endsAt) {
       const told = candidates.map((id) => `${id} ${problems.get(id) ?? obstacleIn(notes.get(id), member) ?? SILENT}`);

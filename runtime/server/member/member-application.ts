@@ -26,6 +26,7 @@ import type { CheckedServerOptions } from "../options.ts";
 import { restoreSnapshot } from "../snapshots/snapshot.ts";
 import type { SnapshotReader } from "../snapshots/snapshot-reader.ts";
 import type { StateStorage } from "../storage/state-storage.ts";
+import { isBad } from "../storage/storage-handover.ts";
 import type { Supervision } from "../watchdog/supervision.ts";
 import type { HeapMonitor } from "./heap-monitor.ts";
 import type { IndexBuilder } from "./index-builder.ts";
@@ -82,6 +83,7 @@ export class MemberApplication {
       onSnapshot: (snapshot) => this.#restore(snapshot),
       onLeadership: (role) => this.#roleChanged(role),
       stateStorage: options.stateStorage,
+      hasBadDisk: () => isBad(this.#parts.storage?.health),
       onFatal: (error) => this.#shell.step({ type: "failed", error }),
       onNameTaken: (isTaken) => {
         this.isNameTaken = isTaken;

@@ -6,6 +6,11 @@ import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 /** `tight`: good enough to keep the leadership, but not to take it. This margin keeps two members from taking turns. */
 export type StorageHealth = "good" | "tight" | "full" | "damaged";
 
+/** Whether a member with this storage should lead only if no other member can. */
+export function isBad(health: StorageHealth | undefined): boolean {
+  return health === "full" || health === "damaged";
+}
+
 export interface HandoverOptions {
   readonly marks: StorageMarks;
   health(): StorageHealth;
@@ -49,7 +54,7 @@ export class StorageHandover {
     const { marks, isLeader, move } = this.#options;
     const health = this.#options.health();
     await this.#mark(health !== "good");
-    if (health === "good" || health === "tight" || !isLeader()) {
+    if (!isBad(health) || !isLeader()) {
       this.#reported = undefined;
       return CHECK_MS;
     }

@@ -97,6 +97,7 @@ export class EtcdCore {
       electionTimeoutMs: options.electionTimeoutMs,
       random: options.random,
       mayCampaign: () => this.#mayCampaign(),
+      hasBadDisk: () => options.hasBadDisk?.() === true,
       watchIsBehind: () => this.#follower.distrustWatch(),
       elected: () => this.#announce(),
       unconfirmed: () => this.#stepDown(),

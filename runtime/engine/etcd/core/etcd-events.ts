@@ -216,6 +216,8 @@ export interface EtcdCoreOptions {
   readonly memberId: string;
   /** Returns the addresses at which clients reach the service's members; empty if unknown. */
   readonly hosts: () => readonly Member[];
+  /** Whether this member's disk is full or damaged, so that it should lead only if no other member does. */
+  readonly hasBadDisk?: (() => boolean) | undefined;
   /** The prefix of every key, which lets several clusters share an etcd. */
   readonly prefix: string;
   /** A member claims the leadership if it hears from no leader for between 1 and 1.5 times this long. */

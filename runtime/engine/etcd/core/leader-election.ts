@@ -26,6 +26,7 @@ export interface LeaderElectionOptions {
    * Whether this member receives events from the store, and has applied and settled everything that it has received.
    */
   readonly mayCampaign: () => boolean;
+  readonly hasBadDisk: () => boolean;
   /** Called when etcd has newer data than the watch has shown. */
   readonly watchIsBehind: () => void;
   readonly hosts: ServiceHosts;
@@ -45,6 +46,9 @@ export interface LeaderElectionOptions {
  *
  * A leader moves the leadership by naming a member in its heartbeats, and that member then claims at once. That claim
  * compares the heartbeat like any other, so the first heartbeat without the name withdraws the invitation.
+ *
+ * The leader's disk limits the tables of all members. So a member with a bad disk follows no invitation, and claims only
+ * after all others have had their time.
  *
  * Correctness does not depend on time. If a leader steps down late or a claim comes early, the term keeps them apart,
  * because every write compares it.
@@ -160,13 +164,16 @@ export class LeaderElection {
   #electionAtMs(): number {
     const { electionTimeoutMs, memberId } = this.#options;
     const { leader, hasHeardLeader, lastLeaderId, heartbeatRevision, term } = this.#known;
-    if (this.#invitedRevision === heartbeatRevision && heartbeatRevision > term) return this.#notBeforeMs;
+    const hasBadDisk = this.#options.hasBadDisk();
+    const isInvited = this.#invitedRevision === heartbeatRevision && heartbeatRevision > term;
+    if (isInvited && !hasBadDisk) return this.#notBeforeMs;
     // A leader that resigned, or that was an earlier process of this member, need not be waited for. A living leader
     // must be waited for, even if it has this member's name: two processes with the same name, which is a mistake, must
-    // not depose each other for ever.
-    const isVacant = leader?.memberId === undefined || (leader.memberId === memberId && !hasHeardLeader);
+    // not depose each other for ever. The other members do wait for an earlier process, so one with a bad disk must too.
+    const isOwnTerm = leader?.memberId === memberId && !hasHeardLeader && !hasBadDisk;
+    const isVacant = leader?.memberId === undefined || isOwnTerm;
     const waitMs = isVacant ? (this.#jitter * electionTimeoutMs) / 10 : electionTimeoutMs * (1 + this.#jitter / 2);
-    const courtesyMs = this.#options.hosts.isDoubtful(lastLeaderId) ? electionTimeoutMs : 0;
+    const courtesyMs = hasBadDisk || this.#options.hosts.isDoubtful(lastLeaderId) ? electionTimeoutMs : 0;
     const silentSinceMs = isVacant ? this.#known.signAtMs : Math.max(this.#known.signAtMs, this.#pauseEndsAtMs);
     return Math.max(silentSinceMs + waitMs + courtesyMs, this.#notBeforeMs);
   }
