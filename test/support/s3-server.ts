@@ -78,7 +78,7 @@ export async function s3Server(
   atEnd(() => kill().then(() => void vi.unstubAllEnvs()));
   start();
   const client = new S3Client({ endpoint, forcePathStyle: true, region: "us-east-1" });
-  await eventually(() => child.exitCode ?? client.send(new CreateBucketCommand({ Bucket: "backups" })));
+  await eventually(async () => child.exitCode ?? client.send(new CreateBucketCommand({ Bucket: "backups" })));
   client.destroy();
   assert.equal(child.exitCode, null, `${programs[kind]} has exited: ${errors}`);
   return {
