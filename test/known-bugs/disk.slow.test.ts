@@ -78,15 +78,3 @@ knownBug("long-log", "the uploads of snapshots have stalled", async ({ skip }) =
   const { exitCode, printed } = await runHawser(["restore", atLoss, "--data", join(volume, "data"), "--on-disk"]);
   return () => expect(exitCode, printed).toBe(0);
 });
-
-knownBug("index-blocks", "new code replays a command that did without the index", async () => {
-  const [project, directory] = [await Project.released(schema), newDirectory()];
-  const former = await start(await project.build(), directory, { snapshotAtStop: false });
-  await former.client.fill({ count: 20_000, name: "item" });
-  await former.server.snapshot();
-  await former.client.find();
-  await former.stop();
-  await project.edit("indexes: {}", "indexes: { byName: name }").release();
-  const { reports } = await start(await project.build(), directory);
-  return () => expect(reports).not.toContain("indexBlocks");
-});

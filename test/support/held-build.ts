@@ -6,8 +6,10 @@ import { limits } from "../../runtime/server/limits.ts";
 export class HeldBuild {
   readonly options: Pick<ServerOptions, "stateMachine" | "onReport">;
   isHeld = true;
-  /** How long a batch takes within a call. */
-  blocksMs = 0;
+  /** The batches that were held back. */
+  heldCount = 0;
+  /** Whether an index was completed within a call, which blocks the event loop. */
+  hasBlocked = false;
 
   constructor(stateMachine: StateMachine) {
     const onReport = () => {
@@ -16,10 +18,10 @@ export class HeldBuild {
         const advance = index.advance.bind(index);
         index.advance = (rowCount) => {
           const isInBackground = rowCount === limits.indexBuildBatchRows;
-          if (isInBackground && this.isHeld && index.progress.doneRows > 0) return false;
-          const endsAt = performance.now() + (isInBackground ? 0 : this.blocksMs);
-          while (performance.now() < endsAt);
-          return advance(rowCount);
+          this.hasBlocked ||= !isInBackground;
+          if (!isInBackground || !this.isHeld || index.progress.doneRows === 0) return advance(rowCount);
+          this.heldCount += 1;
+          return false;
         };
       }
     };

@@ -4,13 +4,11 @@
  *
  * 1. A leader names its unbuilt indexes in each entry. A call that reads a named index is treated like one that meets a
  *    locked table, on every member and in every replay.
- * 2. A call that reads any other index gets the complete index. If need be, the member builds the rest within the call.
+ * 2. A call that reads any other index gets the complete index. Nobody knows in advance what a handler reads, and a call
+ *    cannot pause. So an entry with calls waits until the member has built all indexes that the entry does not name.
  *
- * The second rule blocks the process, so a member lets an entry wait if it can foresee the need. It does not let all
- * entries wait: most new indexes serve only queries, and a follower would fall behind the log for nothing.
- *
- * The second rule applies if the entry comes from code that did without the index or from a leader in memory, if another
- * member has other code, and before format 6 to the events of a service without system tables.
+ * Entries wait on a follower that is slower than its leader, and wherever they come from code that lacks the index. In a
+ * rolling deploy each member therefore builds its indexes while the others serve, and is not ready until it has them.
  */
 import type { IndexPort, UnbuiltIndex } from "../replicated/index-port.ts";
 import { migratorOf } from "../replicated/migrator.ts";
@@ -35,7 +33,7 @@ export function indexesToName(
   return shared.length === 0 ? undefined : shared;
 }
 
-/** The indexes that a member should complete before it applies an entry. */
+/** The indexes that a member must complete before it applies an entry. */
 export function awaitedByEntry(
   indexes: IndexPort,
   replicated: ReplicatedState,
@@ -44,8 +42,10 @@ export function awaitedByEntry(
   const version = calledVersion(replicated, entry);
   if (version === undefined) return [];
   const active = replicated.service.version;
-  const read = indexes.unbuilt.filter(({ name, isReadByLog }) => isReadByLog && !entry.unbuiltIndexes?.includes(name));
-  return version === active ? read : [...read, ...indexes.neededByChange(active, version)];
+  // Without system tables an event would be lost if it failed, so it reads named indexes too.
+  const named = replicated.hasSystemTables ? entry.unbuiltIndexes : undefined;
+  const unnamed = indexes.unbuilt.filter(({ name }) => !named?.includes(name));
+  return version === active ? unnamed : [...unnamed, ...indexes.neededByChange(active, version)];
 }
 
 /** Former code may do without the index, and would then apply a command that this code lets wait. */
@@ -54,7 +54,8 @@ function isInAllCode(index: string, active: number, member: MemberContext, { las
   if (notes === undefined) return false;
   const memberIds = member.memberIds.length > 0 ? member.memberIds : [...notes.keys()];
   const others = memberIds.flatMap((id) => (id === endpoint?.memberId ? [] : (notes.get(id) ?? [])));
-  // Code that lacks the active version applies no entry of it.
-  const applying = others.filter((note) => note.version >= active);
+  // Code that lacks the active version applies no entry of it. A stopped member is taken to return with this code, because
+  // all commands would otherwise wait for the index after a deploy that has stopped all members.
+  const applying = others.filter((note) => note.version >= active && !note.isStopped);
   return applying.every((note) => note.version === versions.version && note.indexes?.includes(index));
 }

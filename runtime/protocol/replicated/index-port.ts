@@ -9,8 +9,6 @@ export interface IndexPort {
 
 export interface UnbuiltIndex {
   readonly name: string;
-  /** Whether this store has seen a call in the log read an index with this name. */
-  readonly isReadByLog: boolean;
   readonly isComplete: boolean;
   readonly progress: IndexProgress;
   /** Adds this many of the table's rows. Returns whether the index is complete. */

@@ -51,7 +51,11 @@ export function leaderProblem({ leadership, isLedByStranger = false }: ServerSta
   return "no leader is known, because the members are electing one, or this one cannot reach the store of the log";
 }
 
-export function lagProblem({ appliedIndex, committedIndex = appliedIndex }: ServerStatus): string | undefined {
+export function lagProblem(status: ServerStatus): string | undefined {
+  const { appliedIndex, committedIndex = appliedIndex, leadership, unbuiltIndexes } = status;
+  // Even in an idle cluster, a rolling deploy must not go on: the next entry would stop all members that still build.
+  if (leadership.role !== "leader" && unbuiltIndexes !== undefined)
+    return "the member builds an index, and entries of the log may have to wait for it";
   const lagEntries = committedIndex - appliedIndex;
   const { adminReadyLagEntriesMax: most } = limits;
   if (lagEntries <= most) return undefined;

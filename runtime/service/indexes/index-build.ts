@@ -48,10 +48,6 @@ export class IndexBuild implements UnbuiltIndex, BuildParts {
     return this.order.name;
   }
 
-  get isReadByLog(): boolean {
-    return this.order.isReadByLog;
-  }
-
   get isComplete(): boolean {
     return this.order.build === undefined;
   }
@@ -76,7 +72,10 @@ export class IndexBuild implements UnbuiltIndex, BuildParts {
     return true;
   }
 
-  /** Builds the rest within an entry. Any error stops the member, because the other members would not meet it. */
+  /**
+   * Builds the rest within an entry, for shells that do not let entries wait as a server does. Any error stops the member,
+   * because the other members would not meet it.
+   */
   complete(): void {
     try {
       while (!this.advance(BATCH_ROWS));

@@ -1,5 +1,4 @@
 import type { BuildSummary } from "../../../generated/state/messages.ts";
-import type { CallSupervisor } from "../../protocol/replicated/call-watcher.ts";
 import type { ApplyContext } from "../../protocol/replicated/state-machine.ts";
 import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import type { RowOrder } from "../tables/row-order.ts";
@@ -11,7 +10,6 @@ export class IndexBuilds {
   readonly unbuilt: IndexBuild[] = [];
   /** False during an event that would be lost if it failed, because no system table stores it. */
   canWait = true;
-  handlers: { readonly supervisor: CallSupervisor | undefined } | undefined;
 
   start(parts: BuildParts, done: BuildSummary | undefined): void {
     const build: IndexBuild = new IndexBuild(parts, done, () => {
@@ -34,12 +32,8 @@ export class IndexBuilds {
   admits(index: RowOrder, context: (ApplyContext & Partial<WithSystemCalls>) | undefined): boolean {
     const { build, name } = index;
     if (context === undefined) return build === undefined;
-    index.isReadByLog = true;
     if (this.canWait && context.system?.unbuiltIndexes()?.includes(name)) return false;
-    if (build === undefined) return true;
-    const supervisor = this.handlers?.supervisor;
-    if (supervisor === undefined) build.complete();
-    else supervisor.completeIndex(name, () => build.complete());
+    build?.complete();
     return true;
   }
 }

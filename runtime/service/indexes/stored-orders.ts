@@ -24,7 +24,7 @@ export function ordersSummary(
       tree: table.treeNames.get(order) as string,
       signature: signatureOf(order),
       uniqueFields: enforced.find((unique) => unique.name === name)?.fields.length ?? 0,
-      isReadByLog: order.isReadByLog,
+      isReadByLog: false,
       build: database.builds.unbuilt.find((build) => build.order === order)?.summary,
     }),
   );
@@ -72,7 +72,6 @@ async function resumeTable(database: Database, table: StoredTable, stored: Table
       fitting.find((index) => index.name === name) ?? fitting.find((index) => !table.indexes.has(index.name));
     if (found !== undefined) unused.delete(found);
     resumeIndex(database, table, order, found, decode);
-    order.isReadByLog = stored.indexes.some((index) => index.isReadByLog && (index === found || index.name === name));
     const unique = table.uniques.find((candidate) => candidate.name === name);
     if (unique !== undefined) unique.isVerified = found?.uniqueFields === unique.fields.length;
   }

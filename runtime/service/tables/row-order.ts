@@ -24,8 +24,6 @@ export class RowOrder {
   tree: Tree;
   /** Present while an index lacks rows. */
   build: Unfinished | undefined;
-  /** Whether this store has seen a call in the log read this index. */
-  isReadByLog = false;
   /**
    * Caches the last key that was read or written, and its row. Most handlers read a row and then replace it, which
    * needs the old row again.

@@ -2,7 +2,6 @@ import { cpSync } from "node:fs";
 import { httpApi } from "hawser/http";
 import { etcdEngine } from "hawser/server/etcd";
 import { expect, onTestFinished, test } from "vitest";
-import { NAMED_AFTER_MS } from "../../../runtime/protocol/member/stuck-calls.ts";
 import { limits } from "../../../runtime/server/limits.ts";
 import { problemsOf } from "../../../runtime/server/monitoring/problems.ts";
 import { freePort } from "../../support/child-server.ts";
@@ -85,7 +84,7 @@ test("a release with a new index upgrades and serves, and only its readers wait"
   for (const by of ["timer", "job"])
     await eventually(async () => expect((await other.noted({ by })).count).toBeGreaterThanOrEqual(99));
   expect((await post()).status).toBe(200);
-  expect([has(shelf, "indexBuilt"), has(shelf, "indexBlocks")]).toEqual([true, false]);
+  expect([has(shelf, "indexBuilt"), held.hasBlocked]).toEqual([true, false]);
 });
 
 test("an access rule that reads the index makes its calls wait", async () => {
@@ -108,7 +107,7 @@ test("an access rule that reads the index makes its calls wait", async () => {
   await (await shelf.connect()).put({ id: 1, price: 1, label: "" });
   held.isHeld = false;
   await waiting;
-  expect(has(shelf, "indexBlocks")).toBe(false);
+  expect(held.hasBlocked).toBe(false);
 });
 
 test("an idle server saves its progress, and its log replays in memory and on disk", async () => {
@@ -140,7 +139,7 @@ test("an idle server saves its progress, and its log replays in memory and on di
   }
 });
 
-test("the replay of former code's command completes the index, which does not count as a stuck handler", async () => {
+test("the replay of former code's command waits for the index, and the event loop goes on", async () => {
   const former = await shelfBuild("");
   const directory = await filledShelf(former);
   const crashing = await startShelf(former, directory, { snapshotAtStop: false });
@@ -148,10 +147,12 @@ test("the replay of former code's command completes the index, which does not co
   await crashing.server.stop();
   const build = await shelfBuild(BY_PRICE);
   const held = new HeldBuild(build.service(shelfHandlers));
-  held.blocksMs = 2 * NAMED_AFTER_MS;
-  const shelf = await startShelf(build, directory, held.options);
+  const starting = startShelf(build, directory, held.options);
+  await until(() => held.heldCount > 1_000 || held.hasBlocked);
+  held.isHeld = false;
+  const shelf = await starting;
   expect(await (await shelf.connect()).noted({ by: "command" })).toMatchObject(counted);
-  expect([has(shelf, "indexBlocks"), has(shelf, "handlerStuck")]).toEqual([true, false]);
+  expect(held.hasBlocked).toBe(false);
 });
 
 test("the build of a new unique index waits for the index, and a stop ends the wait", async () => {
@@ -228,16 +229,45 @@ describeWithEtcd("a cluster", () => {
     expect(has(follower, "diverged")).toBe(false);
   }
 
-  test("beside former code a follower keeps up while it builds, and a leader lets no command wait", async () => {
+  const isReady = ({ server }: Shelf) => !problemsOf(server.problemFacts()).some(({ code }) => code === "unready");
+
+  test("in a rolling deploy a follower is ready once it has the index, and no command waits", async () => {
     const { start, a, build } = await cluster();
     const b = await start("b", build);
+    await until(() => b.server.leadership.role === "follower" && b.server.leadership.leader === "a");
+    expect(isReady(b)).toBe(false);
+    const client = await a.connect();
+    await client.note({ by: "former" });
+    expect(b.server.appliedIndex).toBeLessThan(a.server.appliedIndex);
+    b.held.isHeld = false;
+    await until(() => isReady(b));
     await expectAgreement(a, b);
     await a.server.moveLeadership();
-    const client = await b.connect();
     await client.note({ by: "command" });
-    expect(await client.noted({ by: "command" })).toMatchObject(counted);
-    expect(has(b, "indexBlocks")).toBe(true);
+    for (const by of ["former", "command"]) expect(await client.noted({ by })).toMatchObject(counted);
     await expectAgreement(b, a);
+    expect(b.held.hasBlocked).toBe(false);
+  });
+
+  test("a leader beside former code refuses no command, but lets it wait for the index", async () => {
+    const { start, a, build } = await cluster();
+    const b = await start("b", build);
+    await a.server.moveLeadership();
+    const { appliedIndex } = b.server;
+    const noted = b.connect().then((client) => client.note({ by: "command" }).then(() => client));
+    await until(() => a.server.appliedIndex > appliedIndex && b.server.appliedIndex < a.server.appliedIndex);
+    b.held.isHeld = false;
+    expect(await (await noted).noted({ by: "command" })).toMatchObject(counted);
+    await expectAgreement(b, a);
+    expect(b.held.hasBlocked).toBe(false);
+  });
+
+  test("after a stop of all members, the first one serves while it builds", async () => {
+    const { start, a: former, build } = await cluster();
+    await former.server.stop();
+    const a = await start("a", build);
+    await (await a.connect()).remove({ id: 7 });
+    expect([isReady(a), has(a, "indexBuilt")]).toEqual([true, false]);
   });
 
   test("a follower that is slower than its leader completes the index before it goes on", async () => {
@@ -255,6 +285,6 @@ describeWithEtcd("a cluster", () => {
     expect(follower.server.appliedIndex).toBeLessThan(leader.server.appliedIndex - 1);
     follower.held.isHeld = false;
     await expectAgreement(leader, follower);
-    expect([has(leader, "indexBlocks"), has(follower, "indexBlocks")]).toEqual([false, false]);
+    expect([leader.held.hasBlocked, follower.held.hasBlocked]).toEqual([false, false]);
   });
 });
