@@ -493,11 +493,6 @@ const serverLines: Lines<ServerReport> = {
     fields: ({ name, doneRows, totalRows }) => ({ indexName: name, doneRows, totalRows }),
   },
   indexBuilt: { level: "info", message: "an index is complete", fields: ({ name }) => ({ indexName: name }) },
-  indexBlocks: {
-    level: "warn",
-    message: "an entry needs an unbuilt index, so this member answers nothing until the index is complete",
-    fields: ({ name }) => ({ indexName: name }),
-  },
   upgradePending: {
     level: "info",
     message: "this code has a newer version than the active one; hawser upgrade activates it",

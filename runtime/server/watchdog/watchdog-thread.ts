@@ -147,17 +147,6 @@ export class WatchdogThread implements InspectorEntries {
     }
   }
 
-  /** Runs code of hawser within a call. The thread takes the rest of that call for a new one. */
-  unwatched(run: () => void): void {
-    const call = this.#call;
-    if (call !== undefined && this.#shared.end()) this.#receiveFindings();
-    try {
-      run();
-    } finally {
-      if (call !== undefined) this.#shared.begin(call);
-    }
-  }
-
   #receiveFindings(): Findings {
     for (;;) {
       const received = receiveMessageOnPort(this.#findingsPort as MessagePort);
