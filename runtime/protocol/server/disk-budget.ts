@@ -66,7 +66,7 @@ export class DiskBudget {
 type DiskLimit = "tablesBytesMax" | "idempotencyKeysBytesMax";
 
 /** Compaction may rewrite all of a small state at once, and only a part of a large one. */
-function reserveOf({ fileBytes }: DiskSizes): number {
+export function reserveOf({ fileBytes }: Pick<DiskSizes, "fileBytes">): number {
   return RESERVE_MIN_BYTES + Math.min(fileBytes, 2 * 2 ** 30 + fileBytes / 10);
 }
 

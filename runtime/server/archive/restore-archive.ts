@@ -18,6 +18,7 @@ import type { Archive } from "./archive.ts";
 import { REPAIR_ADVICE } from "./history/code-changes.ts";
 import type { RestorePlan } from "./history/restore-plan.ts";
 import { logPath, newEpoch, type Point, partPathsOf, snapshotPath } from "./names.ts";
+import { RestoreSpace } from "./restore-space.ts";
 import { DamagedFileError } from "./sealing.ts";
 import type { TakeOver } from "./take-over.ts";
 
@@ -65,6 +66,9 @@ export async function restorePlan(
     // after the upgrade, as after a restore from a file.
     const isOwed = plan.logs.length === 0 && (first.service?.version ?? 1) < (target.versions?.oldestVersion ?? 0);
     const epoch = newEpoch();
+    const engine = await target.engine();
+    const space = target.loadTables && (await spaceFor(engine, archive, plan));
+    let snapshotByteCount = 0;
     // The snapshot and the entries are read in either order. A restore that fails at a file must leave the owner as it is.
     let unreadCount = 2;
     async function takeOverIfAllRead(): Promise<void> {
@@ -76,10 +80,15 @@ export async function restorePlan(
     }
     async function* bytes(): AsyncGenerator<Uint8Array> {
       yield first.encode(isOwed ? idGapAt(Date.now()) : undefined);
-      for await (const chunk of chunks) yield chunk.encode();
+      for await (const chunk of chunks) {
+        const encoded = chunk.encode();
+        snapshotByteCount += encoded.length;
+        yield encoded;
+      }
       await takeOverIfAllRead();
     }
     async function* payloads(): AsyncGenerator<Uint8Array> {
+      await space?.checkBesideState(snapshotByteCount);
       for await (const entry of entriesOf(archive, plan)) {
         course.add(entry);
         yield entry.payload;
@@ -94,11 +103,24 @@ export async function restorePlan(
       yield encodeLogMessage(last, last.ahead === undefined ? 2 : 4);
       await takeOverIfAllRead();
     }
-    await fillStore(await target.engine(), bytes(), payloads(), target.hasData, target.loadTables);
+    await fillStore(engine, bytes(), payloads(), target.hasData, target.loadTables);
     return course.reached;
   } finally {
     await chunks.return(undefined);
   }
+}
+
+/** Refuses entries that cannot fit. Their files are compressed, so only reading them shows their size. */
+async function spaceFor(
+  engine: ConsensusEngine,
+  archive: Archive,
+  plan: RestorePlan,
+): Promise<RestoreSpace | undefined> {
+  if (!engine.isSingleMember || engine.stateHome === undefined) return undefined;
+  const space = new RestoreSpace(engine.stateHome.directory);
+  for await (const { payload } of entriesOf(archive, plan)) space.add(payload);
+  space.checkAlone();
+  return space;
 }
 
 /** Gives a store that never serves the snapshot and the entries, and nothing more. */

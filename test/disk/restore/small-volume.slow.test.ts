@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
+import { stallSnapshotUploads } from "../../known-bugs/stalled-uploads.ts";
 import { freePort } from "../../support/child-server.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
@@ -129,7 +130,7 @@ test("the entries after the archive's snapshot fit the volume too", async (conte
     for (let count = 0; count < 16; count++)
       await eventually(() => client.put({ id: 2, price: 2, label: `${count}`.padEnd(MiB / 4) }));
     await until(() => server.status().continuousBackup?.ageMs === 0);
-    // A writer that outruns the uploads gets the known bug long-log.
+    // A writer that outruns the uploads leaves a log that does not fit.
     await until(() => !isUploadingSnapshot(archive));
   }
   await eventually(() => cpSync(archive, atLoss, { recursive: true }));
@@ -138,6 +139,44 @@ test("the entries after the archive's snapshot fit the volume too", async (conte
   rmSync(data, { recursive: true });
   await (await startProgram(build, () => ({ DATA: data, BACKUP_TO: atLoss, AUTO_RESTORE: "1" }))).expectRows();
 });
+
+test.for([
+  ["alone", 180, []],
+  ["beside the reserve", 108, ["data"]],
+] as const)(
+  "a log that does not fit %s is refused, and the space that the error names is enough",
+  async ([, logMiB, left], context) => {
+    const volume = smallVolume(context);
+    const [build, data] = [await shelfBuild(""), join(volume, "data")];
+    const [archive, atLoss] = [newDirectory(), newDirectory()];
+    const { server, connect } = await startShelf(build, data, { continuousBackup: { to: archive } });
+    const client = await connect();
+    await until(() => server.status().continuousBackup?.ageMs === 0);
+    const failUploads = stallSnapshotUploads();
+    const filesIn = (directory: string) => readdirSync(directory, { recursive: true, encoding: "utf8" });
+    for (let mebibytes = 0; mebibytes < logMiB; mebibytes += 12) {
+      for (let count = 0; count < 48; count++)
+        await eventually(() => client.fill({ first: 1, count: 1, name: "x".repeat(MiB / 4) }));
+      await until(() => filesIn(archive).some((name) => new RegExp(`log-\\d+-${server.appliedIndex}-`).test(name)));
+    }
+    await eventually(() => cpSync(archive, atLoss, { recursive: true }));
+    failUploads();
+    await client.$close();
+    await server.stop();
+    rmSync(data, { recursive: true });
+
+    const restore = () => runHawser(["restore", atLoss, "--data", data, "--on-disk"]);
+    const [before, refusal] = [filesIn(atLoss), await restore()];
+    expect([refusal.exitCode, readdirSync(volume), filesIn(atLoss)]).toEqual([2, left, before]);
+    const moreMiB = Number(/a volume with (\d+) MiB more/.exec(refusal.stderr)?.[1]);
+    expect(moreMiB / logMiB).toBeCloseTo(1, 1);
+    execFileSync("mount", ["-o", `remount,size=${VOLUME_BYTES + moreMiB * MiB}`, volume]);
+    expect(await restore()).toMatchObject({ exitCode: 0 });
+    const restored = await (await startShelf(build, data)).connect();
+    await restored.fill({ first: 2, count: 7, name: "new" });
+    expect(await restored.priced({ price: 1 })).toMatchObject({ count: 2 });
+  },
+);
 
 describeWithEtcd("a cluster", () => {
   test("restores from a file despite kills, and by itself", async (context) => {
