@@ -35,7 +35,11 @@ export class LossLines {
       }
       case "records": {
         const before = loss.before === undefined ? SNAPSHOT_END : this.#recordName(loss.before, 0);
-        return [`lost: all that the snapshot had between ${this.#recordName(loss.after, -1)} and ${before}`];
+        const line = `lost: all that the snapshot had between ${this.#recordName(loss.after, -1)} and ${before}`;
+        const sections = SECTIONS.slice(sectionOf(loss.after), sectionOf(loss.before) + 1);
+        return sections.length === 0
+          ? [line]
+          : [line, `  which may include ${sections.map(({ name }) => name).join("; ")}`];
       }
       case "entries": {
         const { from, to } = loss;
@@ -67,7 +71,8 @@ export class LossLines {
     if (record.type === "Work") return `the job ${record.workId}`;
     if (record.type === "Timer") return `the timer ${record.name} at ${timeOf(record.at)}`;
     if (record.type === "Key") return `${keyName(record)} with the expiry ${timeOf(record.expiresAt)}`;
-    if (record.type !== "State") return SNAPSHOT_END;
+    if (record.type === "End") return SNAPSHOT_END;
+    if (record.type !== "State") return `a record ${record.type}`;
     const message = new StateChunks().read(record.chunk);
     if (message?.type === "Rows" || message?.type === "SystemRows")
       return this.#rowName(message.rows.at(rowPosition) as Uint8Array, message.type === "SystemRows");
@@ -86,4 +91,24 @@ function keyName({ name, owner, tenant }: (Loss & { readonly type: "key" })["key
   return `the idempotency key ${JSON.stringify({ name, owner, tenant })}`;
 }
 
+function sectionOf(record: SnapshotRecord | undefined): number {
+  const position = SECTIONS.findIndex(({ types }) => record !== undefined && types.includes(record.type));
+  return position < 0 ? SECTIONS.length : position;
+}
+
+/** The records before the tables, in the order of a snapshot. */
+const SECTIONS: readonly { readonly name: string; readonly types: readonly SnapshotRecord["type"][] }[] = [
+  {
+    name: "sessions, whose end no handler will see",
+    types: ["Start", "Service", "Checkpoint", "Session", "Response", "ServerRequest"],
+  },
+  { name: "jobs", types: ["Worker", "Route", "SilentWorker", "Work"] },
+  {
+    name: "the pauses of job types, and the default keys of the remaining jobs",
+    types: ["JobRate", "KeyPrefix", "PausedJobs", "WorkEnd"],
+  },
+  { name: "timers", types: ["Timer"] },
+  { name: "idempotency keys", types: ["Key"] },
+  { name: "skipped calls", types: ["SkippedCall"] },
+];
 const SNAPSHOT_END = "its end, including the system tables";

@@ -33,6 +33,10 @@ Example:
     if (existsSync(out)) throw new CommandError(`${out} exists, and may have what the store has lost: name a new file`);
     // This needs generated code, without which the other commands must run.
     const { salvageStore } = await import("./salvage-store.ts");
-    return salvageStore(path, { out, functions }, output).catch((error) => Promise.reject(asCommandError(error)));
+    return salvageStore(path, { out, functions }, output).catch((error) => {
+      if (error?.code !== "ERR_STORE_CORRUPT") throw asCommandError(error);
+      const outcome = `Nothing can be salvaged, and ${path} is unchanged: restore a backup, or use another member`;
+      throw new CommandError(`${error.problem ?? error.message}. ${outcome}`, { cause: error });
+    });
   },
 };

@@ -58,6 +58,7 @@ export async function* withRows(chunks: AsyncIterable<Uint8Array>, stateDirector
   let format: LogFormat = 1;
   /** The state machine's chunks, which are few without the rows. */
   const own: Uint8Array[] = [];
+  const kept: SnapshotRecord[] = [];
   try {
     for await (const chunk of chunks) {
       const checkpoint = isFirst ? checkpointOf(chunk) : undefined;
@@ -68,13 +69,13 @@ export async function* withRows(chunks: AsyncIterable<Uint8Array>, stateDirector
         continue;
       }
       const { records } = decodeSnapshotMessage(chunk).message;
-      const kept: SnapshotRecord[] = [];
       for (const record of records) {
         if (record.type === "Service") format = (record.format ?? 2) as LogFormat;
         if (record.type === "State") own.push(new Uint8Array(record.chunk));
         else if (record.type !== "Checkpoint" && record.type !== "End") kept.push(record);
       }
-      if (kept.length > 0) yield encodeChunk(kept, format);
+      // The head joins the next records, because a restore replaces it and would be left with an empty chunk.
+      if (kept.length > 0 && records.at(-1)?.type !== "Checkpoint") yield encodeChunk(kept.splice(0), format);
       const end = records.at(-1);
       if (end?.type === "End") yield* lastChunks(storedRecords(stored, own), end.recordCount - own.length - 1, format);
     }

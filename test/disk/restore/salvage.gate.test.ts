@@ -1,13 +1,15 @@
 import { createHash, randomUUID } from "node:crypto";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ServerOptions } from "hawser/server";
+import { limits, type ServerOptions } from "hawser/server";
 import { expect, test } from "vitest";
 import { SnapshotFiles } from "../../../runtime/engine/etcd/snapshots/snapshot-files.ts";
 import { openDirectorySource } from "../../../runtime/engine/inspection/index.ts";
+import { deferred } from "../../../runtime/shell/deferred.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 import type { Build, Untyped } from "../../support/short-project.ts";
+import { useLimits } from "../../support/use-limits.ts";
 import { checkpointsIn } from "../ledger.ts";
 import { BY_PRICE, shelfBuild, startShelf } from "../shelf.ts";
 import { contentOf } from "./files.ts";
@@ -59,12 +61,13 @@ async function salvage(build: Build, directory: string) {
   const lines = (await runHawser(["rows", backup, "items"])).stdout.split("\n").slice(0, -1);
   const rows: Untyped[] = lines.map((line) => JSON.parse(line));
   expect(rows.filter(({ id, name }) => name.trim() !== labelOf(id))).toEqual([]);
-  const client = await (await startShelf(build, data)).connect();
+  const { connect } = await startShelf(build, data);
+  const client = await connect();
   expect(await client.priced({ price: 1 })).toMatchObject({ count: rows.filter(({ id }) => id % 7 === 1).length });
   const kept = new Set(rows.map(({ id }) => id));
   const ranges = [...outcome.stdout.matchAll(/between items \[(\d+)\] and items \[(\d+)\]/g)];
   const listed = IDS.filter((id) => ranges.some(([, after, before]) => Number(after) < id && id < Number(before)));
-  return { ...outcome, backup, missing: IDS.filter((id) => !kept.has(id)), listed };
+  return { ...outcome, backup, connect, missing: IDS.filter((id) => !kept.has(id)), listed };
 }
 
 test.each([
@@ -116,8 +119,63 @@ test("a missing file loses only its rows, and a damaged list of files gives no b
   expect((await runHawser(["salvage", directory, "--out", backup])).stderr).toContain("name a new file");
   const [list = ""] = filesOf(directory, /^MANIFEST/);
   writeFileSync(list, readFileSync(list).subarray(0, -10));
-  expect(await runHawser(["salvage", directory, "--out", out])).toMatchObject({ exitCode: 2 });
-  expect(existsSync(out)).toBe(false);
+  const before = contentOf(directory);
+  expect(await runHawser(["salvage", directory, "--out", out])).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringMatching(/which files have the current rows. Nothing can be salvaged, and .* is unchanged/),
+  });
+  expect([existsSync(out), contentOf(directory)]).toEqual([false, before]);
+});
+
+test("RocksDB's other small files are not needed", async () => {
+  const build = await shelfBuild("");
+  const directory = await storeOf(build, putAll);
+  const small = filesOf(directory, /^(CURRENT|OPTIONS)/);
+  expect(small).toHaveLength(2);
+  for (const path of small) writeFileSync(path, "damaged");
+  expect(await salvage(build, directory)).toMatchObject({ exitCode: 0, missing: [] });
+});
+
+test("damage to a session of a small snapshot loses no row, and new jobs get new ids", async () => {
+  const build = await shelfBuild("");
+  const directory = newDirectory();
+  const { server, connect } = await startShelf(build, directory);
+  const client = await connect({ capabilities: { mark: labelOf(0) } });
+  await putAll(client);
+  await client.note({ by: "job" });
+  await server.stop();
+  const lastJobId = async (source: string) =>
+    Number(/lastWorkId\W+(\d+)/.exec((await runHawser(["log", source, "--snapshot"])).stdout)?.[1]);
+  const usedId = await lastJobId(directory);
+  damage([join(directory, "data.mdb")], 0, "all");
+  const { missing, stdout, backup } = await salvage(build, directory);
+  expect(missing).toEqual([]);
+  expect(stdout).toContain("which may include sessions, whose end no handler will see; jobs");
+  expect(await lastJobId(backup)).toBeGreaterThan(usedId);
+});
+
+test("a job whose worker's session is lost runs again, and no session gets another's answers", async () => {
+  const build = await shelfBuild("");
+  const directory = newDirectory();
+  const { server, connect } = await startShelf(build, directory);
+  await connect();
+  const started = deferred();
+  const Work = () => new Promise(() => started.resolve());
+  const worker = await connect({ capabilities: { mark: labelOf(0) }, jobs: { Work } });
+  await worker.note({ by: "job" });
+  await started.promise;
+  // Each record gets a chunk of its own, so the damage leaves the session's answer and its job.
+  const { snapshotChunkBytesMax } = limits;
+  useLimits({ snapshotChunkBytesMax: 1 });
+  await server.snapshot();
+  Object.assign(limits, { snapshotChunkBytesMax });
+  const killed = newDirectory();
+  cpSync(directory, killed, { recursive: true, filter: (path) => !statSync(path).isSocket() });
+  expect((await runHawser(["log", killed, "--snapshot"])).stdout).toContain("Response");
+  damage([join(killed, "data.mdb")], 0, "all");
+  const { backup, connect: connectAgain } = await salvage(build, killed);
+  expect((await runHawser(["log", backup])).stdout).not.toContain("Response");
+  await new Promise((resolve) => connectAgain({ jobs: { Work: resolve } }));
 });
 
 test("each idempotency key is kept or named, and jobs are kept", async () => {

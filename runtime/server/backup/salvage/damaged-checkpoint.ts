@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import type { StateSummary, TableSummary, TreeSummary } from "../../../../generated/state/messages.ts";
+import { join, resolve } from "node:path";
+import type { CheckpointFile, StateSummary, TableSummary, TreeSummary } from "../../../../generated/state/messages.ts";
 import { EngineError } from "../../../engine/consensus.ts";
 import type { SnapshotOnDisk } from "../../../engine/inspection/log-source.ts";
 import { type KeyRecord, partsOfScoped } from "../../../protocol/replicated/keys/key-records.ts";
 import { textOfThrown } from "../../../protocol/shared/thrown-text.ts";
-import { checkContent, DamagedFileError, isImmutable, readManifest } from "../../../state/files/checkpoint-files.ts";
+import { checkContent, DamagedFileError, readManifest } from "../../../state/files/checkpoint-files.ts";
 import { loadBinding } from "../../../state/files/rocks-binding.ts";
 import { openRocksStore } from "../../../state/files/rocks-store.ts";
 import type { OrderedReader } from "../../../state/ordered-store.ts";
@@ -21,6 +21,7 @@ import { type Gap, isInGap, readablePair, readablePairs } from "./readable-pairs
 export class DamagedCheckpoint {
   readonly summary: StateSummary;
   readonly #reader: OrderedReader;
+  readonly #links: string;
   readonly #observer: SalvageObserver;
 
   static async open(
@@ -30,28 +31,19 @@ export class DamagedCheckpoint {
     loadBinding();
     const directory = join(stateDirectory, checkpoint.name);
     const { files, state } = await readManifest(stateDirectory, checkpoint);
-    for (const file of files) {
-      await checkContent(directory, file).catch((error: unknown) => {
-        // The small files say which of the others count. With a part of that list, RocksDB could return outdated rows.
-        if (!(error instanceof DamagedFileError && isImmutable(file.name))) throw error;
-        observer.damaged(error.problem);
-      });
-    }
+    const links = mkdtempSync(join(tmpdir(), "hawser-salvage-"));
     try {
-      return new DamagedCheckpoint(openRocksStore(directory, "salvage"), state, observer);
-    } catch (cause) {
-      throw new EngineError(
-        "ERR_STORE_CORRUPT",
-        `RocksDB cannot open ${directory}, so restore a backup: ${textOfThrown(cause)}`,
-        {
-          cause,
-        },
-      );
+      await linkFiles(directory, files, links, observer);
+      return new DamagedCheckpoint(openLinked(links, directory), links, state, observer);
+    } catch (error) {
+      rmSync(links, { recursive: true });
+      throw error;
     }
   }
 
-  private constructor(reader: OrderedReader, summary: StateSummary, observer: SalvageObserver) {
+  private constructor(reader: OrderedReader, links: string, summary: StateSummary, observer: SalvageObserver) {
     this.#reader = reader;
+    this.#links = links;
     this.summary = summary;
     this.#observer = observer;
   }
@@ -93,6 +85,7 @@ export class DamagedCheckpoint {
 
   close(): void {
     this.#reader.close();
+    rmSync(this.#links, { recursive: true });
   }
 
   #pairs(name: string, gaps?: Gap[]): Iterable<Pair> {
@@ -103,6 +96,43 @@ export class DamagedCheckpoint {
   /** `undefined` if the tree is empty. */
   #tree(name: string): TreeSummary | undefined {
     return this.summary.trees.used.find((tree) => tree.name === name);
+  }
+}
+
+/** Gives RocksDB the files of a checkpoint by symbolic links in `links`, and makes its small files anew where that is possible. */
+async function linkFiles(
+  directory: string,
+  files: readonly CheckpointFile[],
+  links: string,
+  observer: SalvageObserver,
+): Promise<void> {
+  for (const file of files) {
+    const { name } = file;
+    const damage = await checkContent(directory, file).catch((error: unknown) =>
+      error instanceof DamagedFileError ? error : Promise.reject(error),
+    );
+    if (damage) observer.damaged(damage.problem);
+    if (name.startsWith("MANIFEST-")) {
+      // With a part of that list, RocksDB could return outdated rows. The binding does not offer RocksDB's repair.
+      if (damage) throw new EngineError("ERR_STORE_CORRUPT", `only ${name} says which files have the current rows`);
+      writeFileSync(join(links, CURRENT), `${name}\n`);
+    }
+    const source = damage && name.startsWith(OPTIONS) ? newOptionsIn(join(links, "empty")) : resolve(directory, name);
+    if (name !== CURRENT) symlinkSync(source, join(links, name));
+  }
+}
+
+/** All stores have the same options, so those of an empty one can replace a damaged file. Returns their path. */
+function newOptionsIn(directory: string): string {
+  openRocksStore(directory, "work").close();
+  return join(directory, readdirSync(directory).find((name) => name.startsWith(OPTIONS)) as string);
+}
+
+function openLinked(links: string, directory: string): OrderedReader {
+  try {
+    return openRocksStore(links, "salvage");
+  } catch (cause) {
+    throw new EngineError("ERR_STORE_CORRUPT", `RocksDB cannot open ${directory}: ${textOfThrown(cause)}`, { cause });
   }
 }
 
@@ -130,4 +160,7 @@ function* distinctRows(trees: readonly Iterable<Pair>[], rowCount: number): Gene
   }
 }
 
+/** RocksDB's file that has only the name of its list of files. */
+const CURRENT = "CURRENT";
+const OPTIONS = "OPTIONS-";
 const SEEN = "+";

@@ -15,7 +15,7 @@ export async function* readableRecords(
     if (last === undefined || !canDoWithout(last, before))
       throw new EngineError(
         "ERR_STORE_CORRUPT",
-        "the rest of the snapshot cannot be loaded without its damaged part, which may hold sessions, the last id of a job or the schema, so restore a backup",
+        "the damaged part of the snapshot may hold its version, its schema or data that only its state machine can read, and nothing else has a copy of those",
       );
     observer.lost({ type: "records", after: last, before });
     isInGap = false;
@@ -26,6 +26,8 @@ export async function* readableRecords(
   });
   for await (const chunk of chunks) {
     for (const record of readSnapshotChunk(chunk, snapshot.index).records) {
+      // These belong to the session before them, which may be a lost one.
+      if (isInGap && (record.type === "Response" || record.type === "ServerRequest")) continue;
       if (isInGap) endGap(record);
       last = record;
       yield record;
@@ -35,16 +37,20 @@ export async function* readableRecords(
 }
 
 /**
- * Jobs, timers, idempotency keys and rows each stand alone. A gap anywhere else may have held sessions that jobs refer to, the
- * last id of a job, or the catalog. Only its own code can tell what another state machine's chunks mean.
+ * A restore ends all sessions, and jobs, timers, idempotency keys and rows each stand alone. So a gap must only leave the
+ * catalog, which begins the tables. Only its own code can tell what another state machine's chunks mean.
  */
 function canDoWithout(after: SnapshotRecord, before: SnapshotRecord | undefined): boolean {
-  if (after.type === "Work") return before?.type === "Work";
-  if (after.type === "Timer" || after.type === "Key") return before?.type === "Timer" || before?.type === "Key";
-  return isOfTables(after) && (before === undefined || before.type === "End" || isOfTables(before));
+  const reachesEnd = before === undefined || before.type === "End";
+  if (after.type === "State") return isOfTables(after) && (reachesEnd || isOfTables(before));
+  return !reachesEnd && (before.type !== "State" || tablesTypeOf(before) === "Catalog");
 }
 
 function isOfTables(record: SnapshotRecord): boolean {
-  const message = record.type === "State" ? new StateChunks().read(record.chunk) : undefined;
-  return message !== undefined && message.type !== "Part";
+  const type = tablesTypeOf(record);
+  return type !== undefined && type !== "Part";
+}
+
+function tablesTypeOf(record: SnapshotRecord): string | undefined {
+  return record.type === "State" ? new StateChunks().read(record.chunk)?.type : undefined;
 }

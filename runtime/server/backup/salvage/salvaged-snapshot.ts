@@ -6,6 +6,7 @@ import { chunksWithRows } from "../../../state/files/with-rows.ts";
 import { snapshotChunks } from "../../snapshots/snapshot.ts";
 import { DamagedCheckpoint } from "./damaged-checkpoint.ts";
 import type { Loss, SalvageObserver } from "./losses.ts";
+import { mendedHead } from "./mended-head.ts";
 import { readableRecords } from "./readable-records.ts";
 
 /** A full snapshot of what is readable. It has no indexes, counts or sums, so a restore computes those from what is left. */
@@ -51,7 +52,8 @@ export class SalvagedSnapshot {
     async function* own(): AsyncGenerator<Uint8Array> {
       for (; !next.done; next = await records.next()) if (next.value.type === "State") yield next.value.chunk;
     }
-    return { appliedIndex, head, own: own() };
+    const hasGap = this.losses.some(({ type }) => type === "records");
+    return { appliedIndex, head: hasGap ? mendedHead(head, Date.now()) : head, own: own() };
   }
 
   async *#fitting(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
