@@ -153,13 +153,15 @@ describeWithS3("behind a faulty proxy", (kind) => {
       if (asked.headers["if-none-match"] === undefined) return relay();
       const position = waitingCount++;
       lastWrite = lastWrite.then(async () => {
-        await until(() => waitingCount === 3 && endedCount === position);
+        await until(() => endedCount > position || (waitingCount === 3 && endedCount === position));
         await ignoringCondition(asked, response, relay);
       });
       return lastWrite;
     };
     const takeOver = () => archive.replaceOwner(before, claimant).finally(() => endedCount++);
     const outcomes = await Promise.allSettled([takeOver(), takeOver(), takeOver()]);
+    const lost = outcomes.filter((outcome) => outcome.status === "rejected");
+    expect(lost.map(({ reason }) => reason.message)).toEqual(Array(2).fill(expect.stringContaining("just taken over")));
     const won = outcomes.filter((outcome) => outcome.status === "fulfilled");
     expect(won.map(({ value }) => value)).toEqual([await archive.ownerRecord()]);
     const { Contents = [] } = await admin.send(new sdk.ListObjectsV2Command({ Bucket }));
