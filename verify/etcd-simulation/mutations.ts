@@ -128,6 +128,11 @@ export const mutations: readonly Mutation[] = [
     ],
   },
   {
+    name: "bad-disk-claims",
+    doc: "a member with a bad disk claims as early as the others",
+    edits: [{ file: "core/leader-election.ts", original: "courtesyMs = hasBadDisk ||", mutated: "courtesyMs =" }],
+  },
+  {
     name: "invitation-outlives-heartbeat",
     doc: "a member follows an invitation that the leader has withdrawn",
     edits: [

@@ -48,6 +48,7 @@ export class SimulatedServer {
   /** The time of etcd's last answer, by the clock of the world. */
   answeredAtMs = 0;
   endedAtMs: number | undefined;
+  hasBadDisk = false;
   /** The files that the member knows to be lost. */
   readonly lostFiles: Set<string> = new Set();
   /**
@@ -78,6 +79,7 @@ export class SimulatedServer {
     this.#core = new EtcdCore({
       memberId,
       hosts: () => HOSTS,
+      hasBadDisk: () => this.hasBadDisk,
       prefix: PREFIX,
       electionTimeoutMs: settings.electionTimeoutMs,
       barrier: settings.barrier,

@@ -150,7 +150,7 @@ class World implements ServerWorld {
 
   /**
    * Checks two handovers without faults: the invited member must lead next, and then the former leader again. A
-   * withdrawn invitation must change nothing.
+   * withdrawn invitation must change nothing, and a member with a bad disk must leave the leadership to another.
    */
   #checkMoves(): void {
     const first = this.#leader as SimulatedServer;
@@ -169,6 +169,12 @@ class World implements ServerWorld {
     this.#after(200, () => second.resume());
     first.propose();
     expectLeader(first);
+    second.hasBadDisk = true;
+    first.invite(second.memberId, 500);
+    expectLeader(first);
+    const third = this.#servers.find((server) => server !== first && server !== second) as SimulatedServer;
+    first.handOver();
+    expectLeader(third);
   }
 
   get #servers(): readonly SimulatedServer[] {
