@@ -9,11 +9,11 @@ import { chainOf } from "../../runtime/server/archive/names.ts";
 import { cleanup, serve } from "../support/admin-stage.ts";
 import { desk } from "../support/desk.ts";
 import { until } from "../support/until.ts";
-import { at, freshStage, restore, restored, saying, shiftClock, start } from "./stage.ts";
+import { at, chainNames, freshStage, restore, restored, saying, shiftClock, start, takeOver } from "./stage.ts";
 
 const [HOUR, DAY] = [3_600_000, 86_400_000];
 const iso = (unixMs: number) => new Date(unixMs).toJSON();
-const chainCount = () => readdirSync(at("archive")).length;
+const chainCount = () => chainNames().length;
 
 beforeEach(freshStage);
 
@@ -109,7 +109,7 @@ test("after a restore to the state before a wrong clock, times give the restored
   await runs("wrong");
   move(0);
   await restore(at("archive"), "--data", at("new"), "--at", `${index}`);
-  const { ship, stop } = await start("new");
+  const { ship, stop } = await takeOver("new");
   await ship("b");
   const time = await moment();
   await stop();
@@ -179,7 +179,7 @@ test("a restore keeps the distance to a clock that the log has noted as ahead", 
   await running.ship("b");
   await running.stop();
   await restore(at("archive"), "--data", at("new"));
-  const { server, stop } = await start("new");
+  const { server, stop } = await takeOver("new");
   expect(server.status().timeAheadMs).toBeLessThan(-29 * DAY);
   await stop();
 });

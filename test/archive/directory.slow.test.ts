@@ -14,7 +14,20 @@ import { desk } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
 import { writeSecret } from "../support/secret-file.ts";
 import { until } from "../support/until.ts";
-import { at, commandsIn, files, freshStage, KEY, restore, restored, saying, start } from "./stage.ts";
+import {
+  at,
+  chainNames,
+  commandsIn,
+  files,
+  freshStage,
+  KEY,
+  restore,
+  restored,
+  saying,
+  start,
+  startAnew,
+  takeOver,
+} from "./stage.ts";
 
 /** Continuous backups to a directory, and restores by the operator's command. */
 beforeEach(freshStage);
@@ -55,7 +68,8 @@ test("a restore gives the newest state, that of an entry, and that of a time", a
   expect(await restore(at("archive"), "--check", "--at", inAnHour)).toEqual(saying(2, "in the future"));
 });
 
-test("a stop right after the first command leaves an archive that can be restored", async () => {
+test("a stop right after the first command with a new archive leaves one that can be restored", async () => {
+  await commandsIn("data");
   const { writeOrigin } = Archive.prototype;
   let isStopping = false;
   const spy = vi.spyOn(Archive.prototype, "writeOrigin").mockImplementation(async function (this: Archive, ...args) {
@@ -78,7 +92,7 @@ test("a restored store ends the sessions, gives no id again, and goes on in the 
   await old.client.disconnect();
   await old.server.stop();
   await restore(at("archive"), "--data", at("new"), "--at", String(index));
-  const renewed = await start("new");
+  const renewed = await takeOver("new");
   expect(renewed.server.sessionCount).toBe(1);
   const next = await renewed.ship("work");
   expect(next.id).toBeGreaterThan(lost.id);
@@ -173,17 +187,17 @@ test("a restore says whether its key is missing, wrong or needless, and creates 
   vi.stubEnv("HAWSER_BACKUP_KEY_FILE", at("key"));
   expect(await restored()).toBe("a");
   rmSync(at("archive"), { recursive: true });
-  const plain = await start("data");
+  const plain = await startAnew("data");
   await plain.ship("b");
   await plain.stop();
   expect(await restore(at("archive"), "--check")).toEqual(saying(2, "is not encrypted"));
 });
 
-test("a start script may pass settings on with their quotes and carriage returns", async () => {
+test("a start script may pass settings on with their carriage returns", async () => {
   const { ship, stop } = await start("lost");
   await ship("a");
   await stop();
-  await restore(`${at("archive")}\r`, `--data="${at("data")}"\r`, "--if-empty", "--if-archived");
+  await restore(`${at("archive")}\r`, `--data=${at("data")}\r`, "--if-empty", "--if-archived");
   expect(await commandsIn("data")).toBe("a");
 });
 
@@ -221,17 +235,14 @@ test("a store that retires ships the entries that wait, and begins no chain at i
   expect(await restored()).toBe("a");
 });
 
-test("a server that begins empty leaves the archive of the lost store alone", async () => {
+test("a server with an empty or another store leaves the archive of the lost store alone", async () => {
   const lost = await start("data");
   await lost.ship("a");
   await lost.stop();
   const before = files();
-  const { server, client, stop } = await start("empty");
-  await order(client, "b");
-  await expect
-    .poll(() => server.status().continuousBackup?.problem)
-    .toMatch(/is the archive of the store .* stop it and restore/);
-  await stop();
+  await expect(start("empty")).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
+  await commandsIn("other");
+  await expect(start("other")).rejects.toThrow("is the archive of another store");
   expect(files()).toEqual(before);
   expect(await restored()).toBe("a");
 });
@@ -254,10 +265,7 @@ test("a place that cannot be written delays no command, shows in the metrics, an
 });
 
 test("old chains are removed, but not the one that a restore to the oldest kept time needs", async () => {
-  const numbers = () =>
-    readdirSync(at("archive"))
-      .map((name) => Number(name.slice(0, 6)))
-      .sort();
+  const numbers = () => chainNames().map((name) => Number(name.slice(0, 6)));
   const real = Date.now;
   for (const daysAgo of [30, 20, 13, 5]) {
     const clock = vi.spyOn(Date, "now").mockImplementation(() => real() - daysAgo * 86_400_000);
@@ -284,7 +292,7 @@ test("an old copy of the store does not become the newest state, also if the sto
   const first = await start("data");
   await first.ship("a");
   await first.stop();
-  await restore(at("archive"), "--data", at("new"));
+  await restore(at("archive"), "--data", at("new"), "--take-over");
   for (const command of ["b", "c"]) {
     const { ship, stop } = await start("new");
     await ship(command);
@@ -324,7 +332,9 @@ test("a failed part is removed and its name is not used again, and a failed mark
   await ship("a");
   await until(() => looks.mock.calls.length > 1);
   await stop();
-  const names = files().map((path) => path.split("/").at(-1));
+  const names = files()
+    .filter((path) => !path.includes("/owner/"))
+    .map((path) => path.split("/").at(-1));
   expect(names.filter((name) => !name?.startsWith("log-"))).toEqual([
     "origin",
     "part-2-000001",

@@ -3,7 +3,7 @@ import { beforeEach, expect, test } from "vitest";
 import { isEncrypted } from "../../runtime/server/archive/sealing.ts";
 import { order } from "../support/operator-stage.ts";
 import { until } from "../support/until.ts";
-import { at, codeForLostArchive, files, freshStage, KEY, removeOrigins, start } from "./stage.ts";
+import { at, files, freshStage, KEY, removeOrigins, start, startAnew } from "./stage.ts";
 
 beforeEach(freshStage);
 
@@ -32,13 +32,12 @@ test.each(["with origins", "without origins"])(
 test("a server without a key uploads nothing into an encrypted archive that appears after its start", async () => {
   await ship("a", KEY);
   renameSync(at("archive"), at("unmounted"));
-  const continuousBackup = { to: at("archive"), takeOver: await codeForLostArchive("data") };
-  const server = await start("data", { continuousBackup });
+  const server = await startAnew("data");
   await server.ship("b");
   renameSync(at("archive"), at("mount-point"));
   renameSync(at("unmounted"), at("archive"));
   await order(server.client, "c");
   await until(() => JSON.stringify(server.reports).includes("is encrypted: set HAWSER_BACKUP_KEY"));
-  const contents = files().filter((path) => !path.endsWith("/origin"));
+  const contents = files().filter((path) => !/\/(origin|owner\/\d+)$/.test(path));
   expect(contents.filter((path) => isEncrypted(readFileSync(path)) !== true)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { limits } from "hawser/server";
 import { beforeEach, expect, test } from "vitest";
 import { order } from "../support/operator-stage.ts";
@@ -81,10 +81,10 @@ test("a damaged origin is reported, and stops neither a restore nor the backup",
   expect(await restored()).toBe("a,b,c");
 });
 
-test("a restored store takes over from an old one that has written more, and has stopped since", async () => {
+test("a clone takes over from an original that has written more, and has stopped since", async () => {
   const old = await start("data");
   await old.ship("a");
-  await restore(at("archive"), "--data", at("new"));
+  cpSync(at("data"), at("new"), { recursive: true, filter: (path) => !path.endsWith(".sock") });
   const first = await start("new");
   await first.ship("x");
   await first.stop();

@@ -1,5 +1,11 @@
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { createServer, limits, type ServerOptions, type ServerReport } from "hawser/server";
+import {
+  type ContinuousBackupOptions,
+  createServer,
+  limits,
+  type ServerOptions,
+  type ServerReport,
+} from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, vi } from "vitest";
 import { cleanup, open, type Served, serve } from "../support/admin-stage.ts";
@@ -54,15 +60,29 @@ export async function start(data: string, more: Partial<ServerOptions> = {}): Pr
   return { ...served, client, reports, ship, stop };
 }
 
+/** Starts a store that is refused at first, with the printed takeover code. */
+export async function takeOver(data: string, options: Partial<ContinuousBackupOptions> = {}): Promise<Running> {
+  const continuousBackup = { to: at("archive"), allowSameDisk: true, verifyBytesPerSecond: 0, ...options };
+  const { message } = await start(data, { continuousBackup }).catch((error) => error);
+  const code = /BACKUP_TAKE_OVER=([\w-]+)/.exec(message)?.[1];
+  return start(data, { continuousBackup: { ...continuousBackup, takeOver: code } });
+}
+
+/** Starts a store whose archive has lost its files. */
+export async function startAnew(data: string): Promise<Running> {
+  const usual = { to: at("archive"), allowSameDisk: true, verifyBytesPerSecond: 0 };
+  return start(data, { continuousBackup: { ...usual, takeOver: await codeForLostArchive(data) } });
+}
+
 /** The takeover code that a start prints while it waits for an archive that is empty. */
-export async function codeForLostArchive(data: string, more: Partial<ServerOptions> = {}): Promise<string> {
+async function codeForLostArchive(data: string): Promise<string> {
   let code: string | undefined;
   const onReport = (report: ServerReport) => {
     if (report.type === "archiveAwaited") code = /BACKUP_TAKE_OVER=([\w-]+)/.exec(report.problem)?.[1];
   };
   const own = { memberId: "a", address: "tcp://127.0.0.1:0", stateMachine: desk({ version: 1 }), onReport };
   const engine = lmdbEngine({ directory: at(data) });
-  await using server = createServer({ ...own, engine, continuousBackup: { to: at("archive") }, ...more });
+  await using server = createServer({ ...own, engine, continuousBackup: { to: at("archive") } });
   server.start().catch(() => {});
   await until(() => code !== undefined);
   return code as string;
@@ -114,4 +134,11 @@ export function shiftClock(firstMs: number): (ms: number) => void {
   return (ms) => {
     shiftMs = ms;
   };
+}
+
+/** The folders of the archive's chains, oldest first. */
+export function chainNames(): string[] {
+  return readdirSync(at("archive"))
+    .filter((name) => /^\d/.test(name))
+    .sort();
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { cpSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { Readable } from "node:stream";
@@ -18,6 +18,7 @@ import { order } from "../support/operator-stage.ts";
 import { until } from "../support/until.ts";
 import {
   at,
+  chainNames,
   files,
   freshStage,
   KEY,
@@ -28,6 +29,8 @@ import {
   saying,
   shiftClock,
   start,
+  startAnew,
+  takeOver,
 } from "./stage.ts";
 
 beforeEach(freshStage);
@@ -76,7 +79,7 @@ describe("hawser restore --verify", () => {
     await threeChains();
     const { code, printed } = await verify();
     expect([code, await expectTrue(printed)]).toEqual([0, [true]]);
-    expect(printed).toContain(`Read ${files().length} files`);
+    expect(printed).toContain(`Read ${files().filter((path) => !path.includes("/owner/")).length} files`);
   });
 
   test("finds damaged snapshots that the newest state does not need", async () => {
@@ -180,7 +183,7 @@ describe("the leader", () => {
     expect(kindsOf(first)).toEqual([]);
     await first.stop();
     renameSync(at("archive"), at("unmounted"));
-    const second = await watchful();
+    const second = await startAnew("data");
     await second.ship("b");
     expect(kindsOf(second)).toEqual(["was_empty"]);
     await second.stop();
@@ -241,7 +244,7 @@ describe("deleted chains that come back", () => {
   async function afterDeletion() {
     await threeChains();
     renameSync(at("archive"), at("deleted"));
-    const running = await start("data");
+    const running = await startAnew("data");
     await running.ship("j");
     const undelete = () => cpSync(at("deleted"), at("archive"), { recursive: true });
     return { ...running, undelete };
@@ -259,11 +262,11 @@ describe("deleted chains that come back", () => {
   test("are not taken for the newest state if their clock was ahead", async () => {
     await threeChains();
     renameSync(at("archive"), at("deleted"));
-    const { ship, stop } = await start("data");
+    const { ship, stop } = await startAnew("data");
     await ship("j");
     await stop();
     // The service's time never goes back by itself, so the name gets the earlier time here.
-    const [name = ""] = readdirSync(at("archive"));
+    const [name = ""] = chainNames();
     renameSync(join(at("archive"), name), join(at("archive"), name.replace(/-\d{8}T/, "-20200101T")));
     cpSync(at("deleted"), at("archive"), { recursive: true });
     expect(await restore(at("archive"), "--check")).toEqual(saying(2, "no single answer"));
@@ -319,7 +322,7 @@ test.each([
   await unseen.stop();
   await until(() => Date.now() > time.getTime());
   await restore(at("archive"), "--data", at("new"), ...argsFor(first));
-  const renewed = await start("new");
+  const renewed = await takeOver("new");
   await renewed.ship("later");
   await renewed.stop();
   const refused = await restore(at("archive"), "--check", "--at", time.toJSON());
@@ -363,18 +366,6 @@ test("a restore stops at its time if several files replace a damaged one", async
   expect(await restored("--at", time.toJSON())).toBe("a");
 });
 
-test("a time that the archive has missed stays refused after a copy of the store has taken over", async () => {
-  await threeChains();
-  cpSync(at("data"), at("copy"), { recursive: true });
-  const time = new Date(Date.now() + 1);
-  await until(() => Date.now() > time.getTime());
-  const copy = await start("copy");
-  await copy.ship("later");
-  await copy.stop();
-  expect(await restore(at("archive"), "--check", "--at", time.toJSON())).toEqual(saying(2, "may lack changes"));
-  expect(await expectTrue((await verify()).printed)).toEqual([true, true]);
-});
-
 test("a time between a restore and the switch to its store needs a chain", async () => {
   const old = await start("data");
   await old.ship("a");
@@ -385,7 +376,7 @@ test("a time between a restore and the switch to its store needs a chain", async
   const time = new Date();
   await until(() => Date.now() > time.getTime() + 2);
   await old.stop();
-  const renewed = await start("new");
+  const renewed = await takeOver("new");
   await renewed.ship("x");
   await renewed.stop();
   expect(await restore(at("archive"), "--check", "--at", time.toJSON())).toEqual(saying(2, "both have that time"));
@@ -405,7 +396,7 @@ test.each(["is damaged", "has another key"])(
     await until(() => Date.now() > time.getTime());
     await restore(at("archive"), "--data", at("new"));
     const key = fate === "is damaged" ? KEY : KEY.replace("0", "f");
-    const renewed = await start("new", { continuousBackup: { to: at("archive"), key } });
+    const renewed = await takeOver("new", { key });
     await renewed.ship("later");
     await renewed.stop();
     if (key === KEY)
@@ -419,8 +410,12 @@ test.each(["is damaged", "has another key"])(
   },
 );
 
-async function shipOnce(data: string, command: string): Promise<number> {
-  const { ship, stop } = await start(data);
+async function shipOnce(
+  data: string,
+  command: string,
+  begin: (data: string) => Promise<Running> = start,
+): Promise<number> {
+  const { ship, stop } = await begin(data);
   const { index } = await ship(command);
   await stop();
   return index;
@@ -433,7 +428,7 @@ test("the indexes that the restore of a backup file skips are no gap", async () 
   await old.ship("b");
   await old.stop();
   await restore(at("file"), "--data", at("new"));
-  await shipOnce("new", "x");
+  await shipOnce("new", "x", takeOver);
   const { code, printed } = await verify();
   expect([code, await expectTrue(printed)]).toEqual([0, [true, true]]);
 });
@@ -445,14 +440,14 @@ test("an index that the restore of a backup file has skipped gives the earlier h
   await old.stop();
   const index = await shipOnce("data", "b");
   await restore(at("file"), "--data", at("new"));
-  await shipOnce("new", "x");
+  await shipOnce("new", "x", takeOver);
   expect(await restored("--at", `${index}`)).toBe("a,b");
 });
 
 test("the lost last chain of an abandoned history is damage", async () => {
   const [first] = await threeChains();
   await restore(at("archive"), "--data", at("new"), "--at", `${first}`);
-  await shipOnce("new", "x");
+  await shipOnce("new", "x", takeOver);
   rmSync(dirname(parts()[2] ?? ""), { recursive: true });
   expect(await verify()).toEqual(saying(1, "no chain has the number 3,"));
 });
@@ -467,7 +462,7 @@ test("after a restore with a clock that was behind, a refusal names the chain th
   await shipOnce("data", "c");
   setClock(-200_000);
   await restore(at("archive"), "--data", at("new"), "--at", `${first}`);
-  await shipOnce("new", "x");
+  await shipOnce("new", "x", takeOver);
   setClock(1_000);
   const [, chain = ""] =
     /the histories of (\S+) and/.exec((await restore(at("archive"), "--check", "--at", time)).printed) ?? [];

@@ -25,7 +25,10 @@ export async function bringUp({ service, note }: World, ...cures: readonly Cure[
     const cure = all.find(({ advice }) => advice.test(refusal));
     const [words = "", value = ""] = cure?.advice.exec(refusal) ?? [];
     if (cure === undefined || followed.has(words)) throw new Violation("recovers", `no advice helps: ${refusal}`);
-    note(`  follows "${words}"`);
+    note(`  follows "${words.slice(0, NOTED_LENGTH_MAX)}"`);
+    // Another cure may have emptied the store again.
+    if (cure !== fillEmptyStore)
+      for (const [key, taken] of followed) if (taken === fillEmptyStore) followed.delete(key);
     followed.set(words, cure);
     await cure.follow(service, value);
   }
@@ -97,3 +100,5 @@ async function followRestore(service: Deployment, advice: string): Promise<void>
   for (const [, name = "", value] of advice.matchAll(/(ETCD_PREFIX|AUTO_RESTORE|BACKUP_TAKE_OVER)=([\w/-]+)/g))
     service.added[name] = value;
 }
+
+const NOTED_LENGTH_MAX = 80;

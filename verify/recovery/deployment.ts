@@ -152,9 +152,13 @@ export class Deployment {
 
   /** Resolves with whether the server gets ready. A member of 0.4.0 may exit while it waits for another one, so it gets more starts. */
   async #supervise(machine: Machine): Promise<boolean> {
-    const { etcd, ledger } = this.setup;
+    const { etcd, ledger, machines } = this.setup;
+    // The others may be waiting for a member that has refused to start.
+    const needed = ledger.isOld ? [machine] : machines;
     const isSettled = async () =>
-      !machine.isUp || machine.archiveWait !== undefined || (await machine.status())?.readiness.ready;
+      needed.some(({ isUp }) => !isUp) ||
+      machine.archiveWait !== undefined ||
+      (await machine.status())?.readiness.ready;
     for (let starts = etcd !== undefined && ledger.isOld ? 3 : 1; starts > 0 && !machine.isUp; starts--) {
       this.#launch(machine);
       await waitFor("recovers", `${machine.name} is ready, or exits`, isSettled);
