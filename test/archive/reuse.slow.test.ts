@@ -83,7 +83,9 @@ test("a damaged origin is reported, and stops neither a restore nor the backup",
 
 test("a clone takes over from an original that has written more, and has stopped since", async () => {
   const old = await start("data");
-  await old.ship("a");
+  const { index } = await old.ship("a");
+  // The original is idle once it has logged the check of that command.
+  await until(() => old.server.appliedIndex > index && old.server.status().continuousBackup?.ageMs === 0);
   cpSync(at("data"), at("new"), { recursive: true, filter: (path) => !path.endsWith(".sock") });
   const first = await start("new");
   await first.ship("x");

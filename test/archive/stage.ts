@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import {
-  type ContinuousBackupOptions,
   createServer,
   limits,
   type ServerOptions,
@@ -8,6 +7,7 @@ import {
 } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, vi } from "vitest";
+import type { ContinuousBackupOptions } from "../../runtime/server/archive/options.ts";
 import { cleanup, open, type Served, serve } from "../support/admin-stage.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { operator, order } from "../support/operator-stage.ts";
