@@ -124,8 +124,7 @@ export class QueryWatchdog implements QuerySupervisor {
     if (verdict === "postpone") throw new PostponedQuery();
     if (verdict === "refuse") throw thrownIn(name, new HandlerFault(`queries.${name} ${REFUSAL}`));
     if (verdict === "trial") {
-      // A process is often killed at a breakpoint.
-      if (this.#thread.isDebugged || this.#state === "closed") return "run";
+      if (this.#state === "closed") return "run";
       if (!this.#thread.writeNow(this.#member.number, this.#prepare({ stuck: digest }))) this.evidence.pauseTrials();
     }
     this.#judged = { digest, verdict };

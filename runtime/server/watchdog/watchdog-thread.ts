@@ -100,10 +100,6 @@ export class WatchdogThread implements InspectorEntries {
     return this.#shared.awakeMs;
   }
 
-  get isDebugged(): boolean {
-    return this.#inspector?.url() !== undefined;
-  }
-
   /** The number by which the thread knows a new server. */
   newMember(): number {
     this.#memberCount += 1;
@@ -118,8 +114,7 @@ export class WatchdogThread implements InspectorEntries {
 
   /** Makes a call under the thread's watch. A call within another one counts as part of it. */
   watch(call: WatchedCall, owner: CallOwner, { run, holder, args }: Invocation): unknown {
-    // Nothing is watched while a debugger can attach, because a call that waits at a breakpoint would look stuck.
-    if (this.#call !== undefined || this.#inspector?.url() !== undefined) return Reflect.apply(run, holder, args);
+    if (this.#call !== undefined) return Reflect.apply(run, holder, args);
     this.#call = call;
     this.#owner = owner;
     if (call.isInterruptible && this.#inspector !== undefined && !this.#isInBatch)
@@ -135,7 +130,7 @@ export class WatchdogThread implements InspectorEntries {
 
   /** An evaluation of the inspector takes longer than most migration steps, so the calls of a batch share one. */
   batch(calls: () => void): void {
-    if (this.#inspector === undefined || this.#call !== undefined || this.isDebugged) {
+    if (this.#inspector === undefined || this.#call !== undefined) {
       calls();
       return;
     }

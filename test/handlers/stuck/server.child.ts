@@ -2,7 +2,7 @@
 
 import { spawnSync } from "node:child_process";
 import fs, { readFileSync } from "node:fs";
-import { open } from "node:inspector";
+import { open, url } from "node:inspector";
 import { syncBuiltinESMExports } from "node:module";
 import { Worker } from "node:worker_threads";
 import { runService, startService } from "hawser";
@@ -34,6 +34,11 @@ const behaviours = {
     while (readFault().path !== undefined);
     return "done";
   },
+  breaks() {
+    // biome-ignore lint/suspicious/noDebugger: the test attaches a debugger
+    debugger;
+    return "done";
+  },
   sleeps: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
   // Like a handler that reads rows from a slow disk.
   waitsInSteps() {
@@ -57,7 +62,10 @@ migratorOf(stateMachine)?.watchCalls({
   ended() {},
 });
 
-if (isDebugged) open(0, "127.0.0.1");
+if (isDebugged) {
+  open(0, "127.0.0.1");
+  console.log(`inspector ${url()}`);
+}
 if (hasBusyThread) new Worker("for (;;);", { eval: true, execArgv: [] }).unref();
 if (lacksProc) {
   const { openSync } = fs;

@@ -1,8 +1,9 @@
+import { once } from "node:events";
 import { cpSync, lstatSync, readdirSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { runHawser } from "../../support/run-hawser.ts";
-import { eventually } from "../../support/until.ts";
+import { eventually, until } from "../../support/until.ts";
 import { COMMAND, HANDLER_LINE, longKey, QUERY, refusalIn, Stage } from "./stage.ts";
 
 const fill = (from: number) => ({ type: "Fill", from, count: 1, text: "" });
@@ -124,16 +125,14 @@ test("a loop that fills the heap is named before the process aborts", async () =
   expect(await member.run("endless")).toMatchObject(refusalIn(index));
 });
 
-test.each(["pause", "debugger"])("a %s is not taken for a loop", async (cause) => {
+test("a pause is not taken for a loop", async () => {
   const stage = new Stage();
-  const isDebugged = cause === "debugger";
-  const settings = { handlerCpuMsMax: isDebugged ? 300 : 2_000 };
-  const member = await stage.startSingle({ isDebugged, settings });
+  const member = await stage.startSingle({ settings: { handlerCpuMsMax: 2_000 } });
   stage.setFault({ ...COMMAND, behaviour: "lasts" });
   const answer = member.run("slow");
   await member.child.said("began");
   await delay(150);
-  if (!isDebugged) member.child.process.kill("SIGSTOP");
+  member.child.process.kill("SIGSTOP");
   await delay(6_000);
   member.child.process.kill("SIGCONT");
   await delay(150);
@@ -141,6 +140,39 @@ test.each(["pause", "debugger"])("a %s is not taken for a loop", async (cause) =
   expect(await answer).toMatchObject({ status: 200 });
   expect(member.events("handlerStuck")).toEqual([]);
   expect(member.child.errors).not.toContain("handlerStuck");
+});
+
+test("with an open inspector port, an endless query fails and an endless command is skipped", async () => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ isDebugged: true });
+  const client = await stage.connect();
+  stage.setFault(QUERY);
+  await expect(client.query({ type: "Ask" })).rejects.toThrow("queries.Ask did not end");
+  stage.setFault(COMMAND);
+  expect(await member.run("endless")).toBeUndefined();
+  const { index } = await member.logged("handlerStuck");
+  await member.start();
+  expect(await member.run("endless")).toMatchObject(refusalIn(index));
+});
+
+test.each([COMMAND, QUERY])("$path is only named while it waits at a breakpoint", async (fault) => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ isDebugged: true });
+  const client = await stage.connect();
+  const inspector = new WebSocket((await member.child.said("inspector")).split(" ")[1] as string);
+  onTestFinished(() => inspector.close());
+  const events: string[] = [];
+  inspector.addEventListener("message", ({ data }) => events.push(JSON.parse(data).method ?? "answer"));
+  await once(inspector, "open");
+  inspector.send(JSON.stringify({ id: 1, method: "Debugger.enable" }));
+  await until(() => events.includes("answer"));
+
+  stage.setFault({ ...fault, behaviour: "breaks" });
+  const answer = fault === COMMAND ? client.submit({ type: "Run" }) : client.query({ type: "Ask" });
+  expect(await member.logged("handlerStuck")).toMatchObject({ msg: expect.stringContaining("It may be waiting") });
+  expect(events.filter((event) => /paused|resumed/.test(event))).toEqual(["Debugger.paused"]);
+  inspector.send(JSON.stringify({ id: 2, method: "Debugger.resume" }));
+  expect(await answer).toMatchObject({ text: "done" });
 });
 
 test.each(["sleeps", "waitsNatively"] as const)("a handler that %s is named", async (behaviour) => {

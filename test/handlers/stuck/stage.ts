@@ -24,6 +24,7 @@ export interface Fault {
     | "fillsOneArray"
     | "crashes"
     | "lasts"
+    | "breaks"
     | "sleeps"
     | "waitsInSteps"
     | "waitsNatively";
