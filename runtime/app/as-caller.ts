@@ -46,24 +46,16 @@ interface Call {
   readonly type: string;
 }
 
-/**
- * Lets `asCaller` take this request. `admit` runs at most once, because a token may be valid for one check only. `onFailure`
- * gets each error before the route does.
- */
+/** Lets `asCaller` take this request. `admit` runs at most once, because a token may be valid for one check only. */
 export function offerCaller(
   request: Request,
   calls: ServiceCalls<ClientCodec>,
   admit: () => Promise<SenderCalls>,
-  onFailure: (error: unknown) => void = () => {},
 ): void {
-  function fail(error: unknown): never {
-    onFailure(error);
-    throw error;
-  }
   function clientOf(sender: SenderCalls): object {
     const verbs = {
-      submit: (command: Call, options?: CallerOptions) => submit(sender, request.method, command, options).catch(fail),
-      query: (query: Call) => sender.query(query).catch(fail),
+      submit: (command: Call, options?: CallerOptions) => submit(sender, request.method, command, options),
+      query: (query: Call) => sender.query(query),
       watch: refuseWatch,
       subscribe: refuseWatch,
     };
@@ -72,7 +64,7 @@ export function offerCaller(
   let opened: Promise<object> | undefined;
   const open = () => {
     opened ??= admit().then(clientOf);
-    return opened.catch(fail);
+    return opened;
   };
   Object.defineProperty(request, OPEN_CLIENT, { value: open, configurable: true });
 }

@@ -1,4 +1,4 @@
-/** Lets one observer at a time see the uses of the platform's clock, randomness and network, as far as traps.ts shows them. */
+/** Lets one observer at a time see the uses of the platform's clock and randomness, as far as traps.ts shows them. */
 import nodeCrypto from "node:crypto";
 
 /** `wrapper` is the function that the program has called. A stack that is cut there begins with the program's line. */
@@ -6,7 +6,6 @@ export interface PlatformObserver {
   /** Returns the time that the program gets. */
   readsClock(what: string, realUnixMs: number, wrapper: Wrapper): number;
   usesRandomness(what: string, wrapper: Wrapper): void;
-  fetches?(wrapper: Wrapper): void;
 }
 
 export type Wrapper = (...args: never[]) => unknown;

@@ -1,7 +1,7 @@
 /**
- * Puts wrappers in the place of the platform's clocks, random functions and `fetch`, which show their uses to the observer.
- * Without an observer a wrapper only passes the call on. It never throws, since that would leave a library's pool of random
- * bytes unfilled.
+ * Puts wrappers in the place of the platform's clocks and random functions, which show their uses to the observer. Without an
+ * observer a wrapper only passes the call on. It never throws, since that would leave a library's pool of random bytes
+ * unfilled. The wrapper of `fetch` asks the origin of the running code instead, because that outlasts a handler's call.
  *
  * The functions are wrapped when this module loads, because libraries such as uuid keep the function that they find, and a
  * program may load them before its generated code. So only the entry points that make or run a service may import this
@@ -9,6 +9,7 @@
  */
 import nodeCrypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
+import { currentOrigin } from "./origins.ts";
 import { observedTime, platformState, unobserved, type Wrapper } from "./platform.ts";
 import { replaceProperty } from "./replace-property.ts";
 
@@ -152,8 +153,8 @@ function randomTraps(owner: object, ownerName: string, names: readonly string[])
 
 function observedFetch(real: AnyFunction): AnyFunction {
   return function wrapper(...args) {
-    platformState().observer?.fetches?.(wrapper);
-    return real.apply(this, args);
+    const refusal = currentOrigin()?.refuseFetch?.(wrapper);
+    return refusal === undefined ? real.apply(this, args) : Promise.reject(refusal);
   };
 }
 

@@ -1,7 +1,9 @@
 import { readSnapshotChunk } from "../engine/log-reading.ts";
 import type { MemberState } from "../protocol/member/member-events.ts";
+import type { CallWatcher } from "../protocol/replicated/call-watcher.ts";
 import type { ReplicatedLimits } from "../protocol/replicated/limits.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
+import { migratorOf } from "../protocol/replicated/migrator.ts";
 import { type AppliedEntry, ReplicatedState, type StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { KeyRange, SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
 import { restoreSnapshot, type SnapshotView, snapshotChunks } from "../server/snapshots/snapshot.ts";
@@ -45,6 +47,7 @@ export class TestMember implements MemberState {
     this.versions = versionsOf(stateMachine);
     this.#skewMs = skewMs;
     this.#surround = surround;
+    migratorOf(stateMachine)?.watchCalls(LEFTOVER_WATCHER);
   }
 
   apply(entry: AppliedEntry): readonly StateEffect[] {
@@ -99,3 +102,10 @@ export async function snapshotOf(view: SnapshotView): Promise<TestSnapshot> {
 export function textOf(error: unknown): string {
   return typeof error === "object" && error !== null && "message" in error ? String(error.message) : String(error);
 }
+
+/** A server only logs a leftover. In a test its call may be long over, so an unhandled rejection fails the run. */
+const LEFTOVER_WATCHER: CallWatcher = {
+  began() {},
+  ended() {},
+  leftBehind: ({ problem, error }) => void Promise.reject(new StateMachineFault(problem, { cause: error })),
+};

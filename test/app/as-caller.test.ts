@@ -4,7 +4,7 @@ import { isRequestError } from "hawser/client";
 import type { FindUser } from "hawser/run";
 import { testApp, testService } from "hawser/testing";
 import { SignJWT } from "jose";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { type AppOptions, asCaller } from "./generated/server.ts";
 import { post } from "./post.ts";
 import { type StageOptions, start } from "./stage.ts";
@@ -158,12 +158,6 @@ test.each<[string, string, (request: Request) => Promise<unknown>]>([
         return Response.json({});
       },
     },
-  });
-  // The test runner has its own listener, which a server lacks.
-  const listeners = process.listeners("unhandledRejection");
-  process.removeAllListeners("unhandledRejection");
-  onTestFinished(() => {
-    for (const listener of listeners) process.on("unhandledRejection", listener);
   });
   expect((await call("/", as(token))).status).toBe(200);
   await expect.poll(() => logged("requestFailed")).toMatchObject([{ route: "/" }]);

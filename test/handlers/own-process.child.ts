@@ -68,7 +68,7 @@ const outcomes = {
     localHours: await session.submit({ type: "LocalHours" }).catch(String),
   },
   isSameOutside: isSame(new Date()),
-  warnings: reports.flatMap((report) => (report.type === "handlerWarning" ? `${report.handler} ${report.topic}` : [])),
+  leftovers: reports.filter(({ type }) => type === "handlerLeftover"),
 };
 await client.close();
 await server.stop();

@@ -14,6 +14,6 @@ async function outcomesOf() {
 const inKit = { isSame: true, hours: 7, localHours: expect.stringContaining("the time zone or locale of its machine") };
 
 test("there is one Date, and a budget's error in an async callback fails only its call", async () => {
-  const expected = { isSame: true, isSameOutside: true, aheadMs: 0, hours: 7, read: "Mistake", warnings: [], inKit };
+  const expected = { isSame: true, isSameOutside: true, aheadMs: 0, hours: 7, read: "Mistake", leftovers: [], inKit };
   expect(await outcomesOf()).toMatchObject(expected);
 });

@@ -116,6 +116,24 @@ describe.each([
   });
 });
 
+test.each(kinds)("what $path leaves behind is reported, and its call succeeds", async (kind) => {
+  const probe = new Probe(1);
+  const host = await onServer(probe);
+  const { results } = await attempt(probe, host, kind, () => {
+    setTimeout(() => JSON.parse("{"));
+    void Promise.resolve().then(() => void fetch("data:,"));
+    return "returned";
+  });
+  const leftover = { type: "handlerLeftover", handler: kind.path, at: expect.stringMatching(THIS_FILE) };
+  await expect
+    .poll(() => host.reports.filter((report) => "error" in report))
+    .toMatchObject([
+      { ...leftover, problem: expect.stringContaining("calls fetch()") },
+      { ...leftover, error: { name: "SyntaxError" } },
+    ]);
+  expect(results).toContain("returned");
+});
+
 describe("measurements", () => {
   test.each(kinds)("$path is reported and measured if it is slow", async (kind) => {
     const { handlerSlowMs } = limits;

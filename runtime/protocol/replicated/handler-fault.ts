@@ -1,7 +1,7 @@
 import { ownError } from "../shared/own-errors.ts";
 
 /**
- * hawser has failed a call because its handler broke a rule, such as its budget. This is a bug of the service. The message
+ * hawser has failed a call or its `fetch` because its handler broke a rule, such as its budget. This is a bug of the service. The message
  * has only names and limits, so both the log and the caller get it.
  */
 export class HandlerFault extends Error {
@@ -22,10 +22,10 @@ export function faultAt(problem: string, top: CallableFunction): HandlerFault {
 }
 
 /** Like `faultAt`, for a call that may still succeed. V8 runs the code that formats a stack only when the stack is read. */
-export function unreadFaultAt(problem: string, top: CallableFunction): HandlerFault {
+export function unreadFaultAt(problem: string, top: CallableFunction, framesMax: number = FRAMES_MAX): HandlerFault {
   const fault = new HandlerFault(problem);
   const { stackTraceLimit } = Error;
-  Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
+  Reflect.set(Error, "stackTraceLimit", framesMax);
   Error.captureStackTrace(fault, top);
   Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
   return fault;

@@ -2,7 +2,7 @@ import type {
   CallOutcome,
   CallWatcher,
   HandlerName,
-  HandlerWarning,
+  Leftover,
   TableUse,
 } from "../../protocol/replicated/call-watcher.ts";
 import type { Migrator } from "../../protocol/replicated/migrator.ts";
@@ -41,8 +41,8 @@ export class CallMeter implements CallWatcher {
   /** By the handlers' numbers. */
   readonly #meters: readonly Meter[];
   readonly #report: (report: ServerReport) => void;
-  /** The handlers, topics and lines that were warned of. */
-  readonly #warned = new Set<string>();
+  /** The problems and lines that were reported. */
+  readonly #leftovers = new Set<string>();
 
   constructor(service: Migrator, report: (report: ServerReport) => void) {
     this.#report = report;
@@ -88,14 +88,12 @@ export class CallMeter implements CallWatcher {
     this.#report({ type: "handlerSlow", handler: path, index, tookMs: Math.round(tookMs), rowsRead, rowsWritten });
   }
 
-  warned({ path }: HandlerName, { topic, error }: HandlerWarning): void {
+  leftBehind({ handler, problem, error }: Leftover): void {
     const { at } = placeOf(error);
-    const key = `${path} ${topic} ${at}`;
-    if (this.#warned.has(key)) return;
-    this.#warned.add(key);
-    const facts = { handler: path, problem: error.message, at };
-    if (topic === "fetch") this.#report({ type: "handlerLeftover", ...facts });
-    else this.#report({ type: "handlerWarning", topic, ...facts });
+    const key = `${problem} ${at}`;
+    if (this.#leftovers.has(key)) return;
+    this.#leftovers.add(key);
+    this.#report({ type: "handlerLeftover", handler, problem, at, error });
   }
 }
 

@@ -8,12 +8,13 @@ import type {
 import { checkKeys } from "../../shell/check-options.ts";
 import type { ServiceDefinition } from "../definition.ts";
 import { type Budget, completeBudget, DEFAULT_BUDGET } from "./budget.ts";
-import { HandlerWarnings } from "./handler-warnings.ts";
+import { HandlerOrigin } from "./handler-origin.ts";
 import { RecentCalls } from "./recent-calls.ts";
 
 /** A place among a service's handlers. Only `HandlerRunner` calls the function that is there. */
 export interface Handler extends HandlerName {
   readonly budget: TableUse;
+  readonly origin: HandlerOrigin;
   /** The object with the function. It is looked up for each call, because a test may replace handlers later. */
   holder(): Section | undefined;
 }
@@ -32,7 +33,6 @@ export class HandlerTable {
   isCalling = false;
   readonly all: Handler[] = [];
   readonly watchers: CallWatcher[] = [];
-  readonly warnings: HandlerWarnings = new HandlerWarnings(this.watchers);
   readonly recent: RecentCalls = new RecentCalls();
   readonly commands: ByName;
   readonly queries: ByName;
@@ -124,7 +124,8 @@ export class HandlerTable {
   #add(kind: HandlerKind, path: string, name: string, holder: Handler["holder"]): Handler {
     const given = this.#budgets[path];
     const budget = given === undefined ? DEFAULT_BUDGET : completeBudget(path, given);
-    const handler = { number: this.all.length, kind, path, name, budget, holder };
+    const origin = new HandlerOrigin(path, this.watchers);
+    const handler = { number: this.all.length, kind, path, name, budget, origin, holder };
     this.all.push(handler);
     return handler;
   }

@@ -14,6 +14,7 @@ import {
 } from "../../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
 import type { Inspection, ScheduledState, SystemPort } from "../../protocol/replicated/system-port.ts";
+import { inOrigin } from "../../shell/origins.ts";
 import { observePlatform } from "../../shell/platform.ts";
 import type { StoredState, TableStorage } from "../../state/stored-state.ts";
 import { runsCode } from "../build/plan.ts";
@@ -289,7 +290,7 @@ export class ServiceMigrator implements Migrator {
 function outsideHandler<Value>(run: () => Value): Value {
   const observer = observePlatform(undefined);
   try {
-    return run();
+    return inOrigin(undefined, run);
   } finally {
     observePlatform(observer);
   }

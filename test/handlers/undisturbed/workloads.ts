@@ -55,6 +55,6 @@ export const workloads: Record<string, () => unknown> = {
     return hasRun;
   },
   clock: () => lastMatch(() => Date.now()),
-  // This one causes a warning.
+  // This one causes a report.
   fetch: () => lastMatch(() => fetch("data:,")),
 };
