@@ -382,15 +382,10 @@ const serverLines: Lines<ServerReport> = {
     message: "a call was skipped because its handler did not end: hawser skipped shows it",
     fields: ({ handler, index }) => ({ handler, index }),
   },
-  handlerWarning: {
-    level: "warn",
-    message: ({ problem }) => problem,
-    fields: ({ handler, topic, at }) => ({ handler, topic, at }),
-  },
   handlerLeftover: {
     level: "warn",
     message: ({ problem }) => problem,
-    fields: ({ handler, at, error }) => ({ handler, at, ...(error !== undefined && { error: loggedError(error) }) }),
+    fields: ({ handler, at, error }) => ({ handler, at, error: loggedError(error) }),
   },
   logFormatChanged: {
     level: "info",

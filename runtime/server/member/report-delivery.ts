@@ -32,7 +32,7 @@ export function deliverReports(
       // Other violations are problems of a client, not of this server.
       const problem = report.type === "protocolViolation" && report.isUnsent ? report.problem : problemOf(report);
       if (problem === undefined) return;
-      const hasKinds = ["engineProblem", "handlerWarning", "handlerLeftover"].includes(report.type);
+      const hasKinds = ["engineProblem", "handlerLeftover"].includes(report.type);
       // These types cover many different problems, so each text is reported once. Its numbers vary, and do not count.
       const kind = hasKinds ? problem.replaceAll(/\d+/g, "") : report.type;
       warnOnce(kind, `${problem}; this is reported once, the options onReport and logger report every case`);
@@ -129,7 +129,6 @@ function problemOf(report: ServerReport): string | undefined {
 /** Describes a problem of a handler or of a backup. */
 function otherProblemOf(report: ServerReport): string | undefined {
   switch (report.type) {
-    case "handlerWarning":
     case "handlerLeftover":
       return report.at === undefined ? report.problem : `${report.problem} (at ${report.at})`;
     case "callSkipped":
