@@ -116,15 +116,16 @@ class ApiTracer implements Tracer {
     this.#tracer = tracer;
   }
 
-  startSpan(name: string, { kind, parent, isRemote = false, attributes }: SpanOptions): Span {
-    const context = parent === undefined ? this.#api.context.active() : this.#contextOf(parent, isRemote);
+  startSpan(name: string, { kind, parent, isRemote = false, traceState, attributes }: SpanOptions): Span {
+    const context = parent === undefined ? this.#api.context.active() : this.#contextOf(parent, isRemote, traceState);
     const options = { kind: this.#kinds[kind], ...(attributes === undefined ? {} : { attributes }) };
     const span = this.#tracer.startSpan(name, options, context);
     return span.isRecording() ? this.#recording(span) : UNRECORDED;
   }
 
-  #contextOf(parent: TraceContext, isRemote: boolean): Api.Context {
-    return this.#api.trace.setSpanContext(this.#api.ROOT_CONTEXT, { ...textOf(parent), isRemote });
+  #contextOf(parent: TraceContext, isRemote: boolean, traceState: string | undefined): Api.Context {
+    const state = traceState === undefined ? {} : { traceState: this.#api.createTraceState(traceState) };
+    return this.#api.trace.setSpanContext(this.#api.ROOT_CONTEXT, { ...textOf(parent), isRemote, ...state });
   }
 
   #recording(span: Api.Span): Span {

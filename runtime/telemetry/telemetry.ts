@@ -56,6 +56,8 @@ export interface SpanOptions {
   readonly parent?: TraceContext | undefined;
   /** Whether the parent belongs to another process. */
   readonly isRemote?: boolean;
+  /** The header `tracestate` that came with the parent, unchecked. */
+  readonly traceState?: string | undefined;
   readonly attributes?: Readonly<Record<string, string | number>>;
 }
 

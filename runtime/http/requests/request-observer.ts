@@ -1,7 +1,7 @@
 import type { TraceContext } from "../../protocol/shared/trace-context.ts";
 import { httpMetrics } from "../../telemetry/http-metrics.ts";
 import type { Logger } from "../../telemetry/logging.ts";
-import type { Observe, Recorder, Span, Telemetry } from "../../telemetry/telemetry.ts";
+import type { Observe, Recorder, Span, SpanOptions, Telemetry } from "../../telemetry/telemetry.ts";
 import type { UnsentAnswers } from "../callers/unsent-answers.ts";
 import type { Incoming, Reply } from "../exchange.ts";
 import { parseTraceparent } from "./traceparent.ts";
@@ -12,6 +12,7 @@ export interface ObservedRequest {
   readonly route: string;
   readonly begunAt: number;
   readonly parent: TraceContext | undefined;
+  readonly traceState: string | undefined;
   readonly span: Span | undefined;
   address: string | undefined;
   user: string | undefined;
@@ -33,26 +34,36 @@ export class RequestObserver {
     this.#recorder = telemetry?.attach({ attributes: { member }, collect: (observe) => this.#collect(observe) });
   }
 
-  /** All unknown paths share one route, so that callers cannot add series. */
-  begin({ method, headers, peer }: Incoming, route = "other"): ObservedRequest {
+  /** All unknown paths share one route, so that callers cannot add series. `path`: the route without its method. */
+  begin({ method, headers, peer }: Incoming, route = "other", path: string = route): ObservedRequest {
     const parent = (this.#recorder?.tracer ?? this.#logger) && parseTraceparent(headers["traceparent"]);
-    const span = this.#startSpan(method, route, parent, true);
-    return { method, route, begunAt: performance.now(), parent, span, address: peer.address, user: undefined };
+    const traceState = parent && headers["tracestate"]?.toString();
+    const span = this.#startSpan(method, path, { parent, isRemote: true, traceState });
+    return {
+      method,
+      route,
+      begunAt: performance.now(),
+      parent,
+      traceState,
+      span,
+      address: peer.address,
+      user: undefined,
+    };
   }
 
   /** Begins an item of a batch, under the route of the single request that it stands for. */
   beginItem(batch: ObservedRequest, route: string): ObservedRequest {
-    const { method, begunAt, parent, address, user } = batch;
+    const { method, begunAt, parent, traceState, address, user } = batch;
     const sampled = batch.span?.context;
-    const span = sampled && this.#startSpan(method, route, sampled, false);
-    return { method, route, begunAt, parent, span, address, user };
+    const span = sampled && this.#startSpan(method, route, { parent: sampled, isRemote: false, traceState });
+    return { method, route, begunAt, parent, traceState, span, address, user };
   }
 
   end({ method, route, begunAt, parent, span, address, user }: ObservedRequest, reply: Reply): void {
     const { status } = reply;
     const elapsedMs = performance.now() - begunAt;
     (this.#routes.get(route) ?? this.#add(route)).add(status, elapsedMs / 1_000);
-    span?.end(status >= 500 ? codeOf(reply) : undefined, { "http.response.status_code": status });
+    span?.end(status >= 500 ? (codeOf(reply) ?? `${status}`) : undefined, { "http.response.status_code": status });
     if (this.#logger === undefined) return;
     const trace = span?.context ?? parent;
     const traceId = trace && Buffer.from(trace.traceId).toString("hex");
@@ -65,12 +76,15 @@ export class RequestObserver {
     this.#recorder?.detach();
   }
 
-  #startSpan(method: string, route: string, parent: TraceContext | undefined, isRemote: boolean): Span | undefined {
-    return this.#recorder?.tracer?.startSpan(`${method} ${route}`, {
+  #startSpan(
+    method: string,
+    path: string,
+    from: Pick<SpanOptions, "parent" | "isRemote" | "traceState">,
+  ): Span | undefined {
+    return this.#recorder?.tracer?.startSpan(`${method} ${path}`, {
       kind: "server",
-      parent,
-      isRemote,
-      attributes: { "http.request.method": method, "http.route": route },
+      ...from,
+      attributes: { "http.request.method": method, "http.route": path },
     });
   }
 
