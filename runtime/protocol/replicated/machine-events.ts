@@ -81,11 +81,12 @@ export class MachineEvents {
     return undefined;
   }
 
-  workFailed(job: Job, problem: string): void {
+  workFailed(job: Job, problem: string, isFinal: boolean): void {
     this.#notify(
       { event: "workFailed", workId: job.workId, capability: job.capability },
       undefined,
-      (context) => this.#machine.workFailed?.(copyOut(job.payload), problem, withJob(context, job)),
+      (context) =>
+        this.#machine.workFailed?.(copyOut(job.payload), problem, Object.assign(withJob(context, job), { isFinal })),
       job.payload,
     );
   }

@@ -77,6 +77,8 @@ export interface WithSystemCalls {
   readonly isInBatches?: boolean;
   /** Only in `workDone` and `workFailed`. */
   readonly policy?: WorkPolicy | undefined;
+  /** Only in `workFailed`: whether the job has had its effect, and only its result was invalid. */
+  readonly isFinal?: boolean;
 }
 
 export function systemCallsOf(context: ApplyContext & Partial<WithSystemCalls>): SystemCalls {

@@ -150,7 +150,7 @@ export class JobAttempts {
     this.#ended(job, "failed", problem);
     work.failedCount += 1;
     work.cancel(job.workId);
-    events.workFailed(job, problem);
+    events.workFailed(job, problem, isFinal);
   }
 
   #ended({ workId, begun, capability }: Job, outcome: AttemptEnded["outcome"], problem: string | undefined): void {
