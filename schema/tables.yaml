@@ -17,6 +17,7 @@ versions:
       Adds events that wait for a migration, and its undo log, which are gone when the migration has ended. Also adds
       the own keys and the parts of jobs, which exist only while the log has format 3.
   4: { status: frozen, packing: byte, doc: "Adds the digest of the rows that await a conversion." }
+  5: { status: draft, packing: byte, doc: "A failed job can be final. Only a log in format 6 has such rows." }
 
 frame:
   magic: rows
@@ -99,7 +100,12 @@ types:
         tag: 1
         doc: A worker has done it.
         fields: { result: Frame, worker: Session, claims: { type: Frame?, doc: "What the worker has proven." } }
-      Failed: { tag: 2, doc: "No attempt is left.", fields: { problem: Text } }
+      Failed:
+        tag: 2
+        doc: No attempt is left.
+        fields:
+          problem: Text
+          isFinal: { type: bool?, since: 5, doc: "True if the job has had its effect, so its parts must not run again." }
 
   Rule:
     since: 2

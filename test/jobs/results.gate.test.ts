@@ -1,8 +1,11 @@
 /** A job that has had its effect does not run again because of the value that its worker returns. */
 
+import { startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
 import { testService } from "hawser/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { Deployment } from "../support/deployment.ts";
+import { newDirectory } from "../support/directories.ts";
 import { post } from "../support/post.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 
@@ -77,6 +80,57 @@ test("an invalid result fails its job at once, and the log replays that", async 
   const before = await ends();
   await deploy();
   expect(await ends()).toEqual(before);
+});
+
+test.each([
+  [6, ["1", "2+3"], ["2+3"]],
+  [5, ["1", "2+3", "2", "3"], []],
+] as const)("in log format %i, a combined job with an invalid result runs %j", async (logFormatMax, runs, failures) => {
+  const schema = `service: office
+commands: { Add: {} }
+jobs: { Scan: { args: { name: string }, returns: { pages: int } } }
+`;
+  const build = await (await Project.released(schema)).build();
+  const [ran, failed]: [string[], string[]] = [[], []];
+  let isBroken = true;
+  const Scan = {
+    splitOnFailure: true,
+    combine: (jobs: Untyped[]) => ({ type: "Scan", name: jobs.map(({ name }) => name).join("+") }),
+    failed({ name }: Untyped) {
+      if (isBroken) throw new TypeError("a bug");
+      failed.push(name);
+    },
+  };
+  const Add = (_: unknown, { jobs }: Untyped) => {
+    for (const name of ["1", "2", "3"]) jobs.inOrder("only", { type: "Scan", name });
+  };
+  const directory = newDirectory();
+  const start = async () => {
+    const server = await startServer({
+      memberId: "a",
+      address: "tcp://127.0.0.1:0",
+      engine: lmdbEngine({ directory }),
+      stateMachine: build.service({ commands: { Add }, jobs: { Scan } }),
+      logFormatMax,
+      onReport() {},
+    });
+    onTestFinished(() => server.stop());
+    const scan = ({ name }: Untyped) => ({ pages: ran.push(name) && name.includes("+") ? "many" : 1 });
+    const worker = await build.connect(server.address, { jobs: { Scan: scan } });
+    onTestFinished(() => worker.$close());
+    return { server, worker };
+  };
+  const first = await start();
+  await first.worker.add();
+  await expect.poll(() => [ran, first.server.serviceStatus().work]).toEqual([runs, []]);
+  await first.worker.$close();
+  await first.server.stop();
+
+  // The stored failure is tried again after the restart, and must still be final then.
+  isBroken = false;
+  await start();
+  await expect.poll(() => failed).toEqual(failures);
+  expect(ran).toEqual(runs);
 });
 
 test("an older worker retries an invalid result, because it cannot say that its failure is final", async () => {

@@ -1,6 +1,6 @@
 import type { Action, Event, JobEnd, Policy } from "../../../generated/tables/messages.ts";
 import { copyOfPayload } from "../../protocol/replicated/application-bytes.ts";
-import { hasJobReserves } from "../../protocol/replicated/format-features.ts";
+import { hasFinalCombinedJobs, hasJobReserves } from "../../protocol/replicated/format-features.ts";
 import { pauseAfter, planOf } from "../../protocol/replicated/jobs/job.ts";
 import type { JobKeys } from "../../protocol/replicated/jobs/job-port.ts";
 import { howToRaise, limitError } from "../../protocol/replicated/limits.ts";
@@ -135,6 +135,15 @@ export class SystemJobs {
     return true;
   }
 
+  /** The end of a combined job says whether it is final, because a handler that throws gets that end again. */
+  failed(payload: Uint8Array, problem: string, context: WorkContext & Partial<WithSystemCalls>): void {
+    const isFinal =
+      context.isFinal === true &&
+      hasFinalCombinedJobs(systemCallsOf(context).logFormat()) &&
+      this.#queues.partsOf(context.workId).length > 0;
+    this.ended(payload, { type: "Failed", problem, ...(isFinal && { isFinal }) }, context);
+  }
+
   /** Calls `done` or `failed` for a job that leaves the replicated state. Throws only a `Rejection`. */
   ended(payload: Uint8Array, end: JobEnd, context: WorkContext & Partial<WithSystemCalls>): void {
     const { workId, attempt: attempts, atUnixMs: failedAt, policy = planOf({}).policy } = context;
@@ -200,7 +209,7 @@ export class SystemJobs {
       this.#endingType = capability;
       try {
         if (end.type === "Done") this.#done(job, end, own);
-        else this.#failed(job, end.problem, own);
+        else this.#failed(job, end, own);
       } finally {
         this.#endingType = undefined;
       }
@@ -254,12 +263,13 @@ export class SystemJobs {
     }
   }
 
-  #failed(job: EndedJob, problem: string, own: Context): void {
+  #failed(job: EndedJob, { problem, isFinal }: JobEnd & { readonly type: "Failed" }, own: Context): void {
     const { code } = this.#calls;
     const { workId, attempts, failedAt } = job;
     const piece = code.messages.codec("work").decode(job.piece.slice()).message;
     const handler = code.handlers.work?.[piece.type];
-    if (handler?.splitOnFailure === true && this.#queues.split(workId, this.#isLeaving(job))) {
+    // After a final failure the parts have had their effects, and would repeat them.
+    if (handler?.splitOnFailure === true && !isFinal && this.#queues.split(workId, this.#isLeaving(job))) {
       this.#forget(workId);
       return;
     }

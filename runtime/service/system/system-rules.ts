@@ -67,7 +67,7 @@ export class SystemRules implements ServiceEvents {
   }
 
   jobFailed(payload: Uint8Array, problem: string, context: WorkContext): void {
-    this.jobs.ended(payload, { type: "Failed", problem }, context);
+    this.jobs.failed(payload, problem, context);
   }
 
   sessionChanged(session: SessionInfo, endReason: SessionEndReason | undefined, context: ApplyContext): void {
