@@ -235,12 +235,15 @@ test.each([5, 6] as const)("a refused entry stays refused without the option, in
   );
   await buy(first, "A7");
   await first.stop();
-  await (
-    await start(
+  const refusing = () =>
+    start(
       shop(() => 0),
       { ...options, refuseEntries: [2] },
-    )
-  ).stop();
+    );
+  await expect(refusing()).rejects.toThrow("refuseEntries names entry 2, which this server has answered");
+  // As if the process had crashed in that entry.
+  rmSync(join(folder, "data", "last-answered"));
+  await (await refusing()).stop();
   expect(
     await buy(
       await start(

@@ -15,6 +15,7 @@ export function newWatchedMember(given: Partial<MemberFacts> = {}): number {
     ownsProcess: false,
     lineFormat: undefined,
     givenSkips: [],
+    answeredIndex: 0,
     marking: undefined,
     ...given,
   };

@@ -86,6 +86,7 @@ const schemas: readonly SchemaFiles[] = [
   { schema: "schema/message-head.yaml", codec: "generated/message-head/codec.ts" },
   { schema: "schema/app-link.yaml", codec: "generated/app-link/codec.ts" },
   { schema: "schema/suspect-call.yaml", codec: "generated/suspect-call/codec.ts" },
+  { schema: "schema/last-answered.yaml", codec: "generated/last-answered/codec.ts" },
   { schema: "schema/kept-state.yaml", codec: "generated/kept-state/codec.ts" },
   { schema: "schema/page-cursor.yaml", codec: "generated/page-cursor/codec.ts" },
   { schema: "schema/removed-values.yaml", codec: "generated/removed-values/codec.ts" },

@@ -26,6 +26,7 @@ const copied = [
   "generated/page-cursor",
   "generated/app-link",
   "generated/suspect-call",
+  "generated/last-answered",
   "generated/kept-state",
   "test/support/deployed-client.ts",
   "test/support/deployed-server.ts",

@@ -1,12 +1,14 @@
 import type { Member } from "../../../generated/protocol/messages.ts";
 import { CallMarks } from "../../engine/call-marks.ts";
 import type { Entry } from "../../engine/consensus.ts";
+import { LastAnswered } from "../../engine/last-answered.ts";
 import { readLogEntry } from "../../engine/log-reading.ts";
 import { queryNoteFile } from "../../engine/query-notes.ts";
 import { readNotes } from "../../protocol/member/member-notes.ts";
 import { type Marks, SkipPlan } from "../../protocol/member/skip-plan.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { AppliedEntry } from "../../protocol/replicated/replicated-state.ts";
+import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import { HandlerWatchdog, type WatchedMember } from "./handler-watchdog.ts";
 import { HeldReports } from "./held-reports.ts";
@@ -28,6 +30,11 @@ export class Supervision implements WatchedMember {
   readonly #options: CheckedServerOptions;
   /** Only the handlers of a service are watched. */
   readonly #handlers: HandlerWatchdog | undefined;
+  /** Only a single server has this file. */
+  readonly #lastAnswered: LastAnswered | undefined;
+  /** Whether callers can see what this member applies. A replay may still be repeated with other skips. */
+  #isAnswering = false;
+  #hasFailedToNote = false;
   #host: WatchdogHost = { ownsProcess: false, lineFormat: undefined };
   #plan: SkipPlan | undefined;
   /** The marks that the thread knows. */
@@ -37,9 +44,10 @@ export class Supervision implements WatchedMember {
     const { engine, memberId } = options;
     this.#options = options;
     this.reports = new HeldReports(options.onReport);
+    const directory = engine.home?.directory;
+    this.#lastAnswered = directory === undefined ? undefined : new LastAnswered(directory);
     const service = migratorOf(options.stateMachine);
     if (service === undefined) return;
-    const directory = engine.home?.directory;
     const store = directory === undefined ? engine.queryNotes : queryNoteFile(directory, memberId);
     const number = watchdogThread().newMember();
     this.number = number;
@@ -52,7 +60,10 @@ export class Supervision implements WatchedMember {
 
   /** The marks are read late, because until the engine has locked the directory they may belong to a running server. */
   get plan(): SkipPlan {
-    this.#plan ??= new SkipPlan(this.#options, this.marks?.read());
+    if (this.#plan === undefined) {
+      this.#plan = new SkipPlan(this.#options, this.marks?.read(), this.#lastAnswered?.read());
+      this.#tellThread();
+    }
     return this.#plan;
   }
 
@@ -78,13 +89,30 @@ export class Supervision implements WatchedMember {
     return { entry: plan.refuses(entry.index) ? { ...entry, isRefused: true } : entry, payload: amended.payload };
   }
 
-  /** `hasLog`: whether the service has had a leader before, whose clients may send their queries again. */
-  roleChanged(isLeader: boolean, hasLog: boolean): void {
-    if (isLeader && this.marks !== undefined) {
+  /** Call this after each entry, before any of its effects. */
+  applied(index: number): void {
+    if (!this.#isAnswering) return;
+    try {
+      this.#lastAnswered?.write(index, this.#options.refuseEntries);
+    } catch (error) {
+      // A server with a full disk must still start and answer.
+      if (this.#hasFailedToNote) return;
+      this.#hasFailedToNote = true;
+      const problem = `the next start may accept a skip of a command that was answered: ${textOfThrown(error)}`;
+      this.reports.report({ type: "engineProblem", problem });
+    }
+  }
+
+  roleChanged(isLeader: boolean, appliedIndex: number): void {
+    if (isLeader && this.#lastAnswered !== undefined) {
       this.plan.settle();
       this.#storeMarks();
+      // Clients that send their commands again now get the outcomes of the replay.
+      this.#isAnswering = true;
+      this.applied(appliedIndex);
     }
-    this.queries?.roleChanged(isLeader && hasLog);
+    // If the service has had a leader before, its clients may send their queries again.
+    this.queries?.roleChanged(isLeader && appliedIndex > 0);
   }
 
   diverged(index: number): void {
@@ -93,6 +121,8 @@ export class Supervision implements WatchedMember {
   }
 
   async close(): Promise<void> {
+    this.#isAnswering = false;
+    this.#lastAnswered?.close();
     await this.queries?.close();
     if (this.#handlers !== undefined) watchdogThread().post({ type: "member", member: this.number, facts: undefined });
   }
@@ -122,6 +152,7 @@ export class Supervision implements WatchedMember {
       electionTimeoutMs: engine.electionTimeoutMs,
       isSingleMember: engine.isSingleMember === true,
       givenSkips: skips,
+      answeredIndex: this.#plan?.answered.index ?? 0,
       marking: directory === undefined || marks === undefined ? undefined : { directory, marks },
     };
     watchdogThread().post({ type: "member", member: this.number, facts });

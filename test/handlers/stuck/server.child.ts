@@ -6,13 +6,14 @@ import { open, url } from "node:inspector";
 import { syncBuiltinESMExports } from "node:module";
 import { Worker } from "node:worker_threads";
 import { runService, startService } from "hawser";
+import { limits } from "hawser/server";
 import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import { withBatchedMigrations } from "../../../verify/shared/batched-migrations.ts";
 import { built, Probe, type ProbeContext } from "../probe.ts";
 import type { ChildOptions, Fault } from "./stage.ts";
 
 const options: ChildOptions = JSON.parse(process.argv[2] as string);
-const { faultFile, isEmbedded, isDebugged, hasBusyThread, lacksProc, settings } = options;
+const { faultFile, isEmbedded, isDebugged, delaysChecks, hasBusyThread, lacksProc, settings } = options;
 const readFault = (): Partial<Fault> => JSON.parse(readFileSync(faultFile, "utf8"));
 
 const behaviours = {
@@ -66,6 +67,7 @@ if (isDebugged) {
   open(0, "127.0.0.1");
   console.log(`inspector ${url()}`);
 }
+if (delaysChecks) Object.assign(limits, { lastCheckAfterMs: 3_600_000 });
 if (hasBusyThread) new Worker("for (;;);", { eval: true, execArgv: [] }).unref();
 if (lacksProc) {
   const { openSync } = fs;

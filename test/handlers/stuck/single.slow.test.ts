@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { cpSync, lstatSync, readdirSync } from "node:fs";
+import { cpSync, lstatSync, readdirSync, rmSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { runHawser } from "../../support/run-hawser.ts";
@@ -90,9 +90,20 @@ test("new code that loops in an answered command cannot skip it", async () => {
   await stage.connect();
   stage.setFault(COMMAND);
   await member.launch();
-  const { msg, skipCalls } = await member.logged("handlerStuck");
-  expect(msg).toContain("so let a slow one finish. If other code has answered this call, start that code");
-  await expect(member.start({ skipCalls })).rejects.toThrow("diverges");
+  const { msg, index, skipCalls } = await member.logged("handlerStuck");
+  expect([msg, skipCalls]).toEqual([
+    expect.stringContaining("This call was answered, so it cannot be skipped"),
+    undefined,
+  ]);
+  await expect(member.start({ refuseEntries: index })).rejects.toThrow(
+    `names entry ${index}, which this server has answered`,
+  );
+  // After a power cut the note may be missing. The log's check of outcomes then still shows the answer.
+  rmSync(stage.path("data/last-answered"));
+  await member.launch();
+  const unsure = await member.logged("handlerStuck");
+  expect(unsure.msg).toContain("it may have been answered, so let a slow call finish");
+  await expect(member.start({ skipCalls: unsure.skipCalls })).rejects.toThrow("diverges");
   expect(marksIn(stage)).toEqual([]);
   stage.setFault(undefined);
   await member.start();

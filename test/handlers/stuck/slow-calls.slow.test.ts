@@ -58,7 +58,8 @@ test("a command that is killed before its limit is skipped once it reaches that 
   const member = await stage.startSingle(PATIENT);
   stage.setFault(COMMAND);
   void member.run("endless");
-  await member.logged("handlerStuck");
+  // On a busy machine the call is named before it has used enough processor time for a mark.
+  await until(() => member.events("handlerStuck").some(({ msg }) => msg.includes("the next start skips this call")));
   await member.launch({ handlerCpuMsMax: 300 });
   expect(await member.child.ended()).toMatchObject({ signal: "SIGKILL" });
   await member.start();
@@ -73,6 +74,29 @@ test("the printed setting skips a command after one stop", async () => {
   const { skipCalls } = await member.logged("handlerStuck");
   await member.start({ skipCalls });
   expect(await member.run("endless")).toMatchObject({ status: 500 });
+  // A setting that was left in place does no harm.
+  await member.start({ skipCalls });
+});
+
+test.each(["at once", "after a replay"])("the printed setting is refused for a command answered %s", async (when) => {
+  const stage = new Stage();
+  const member = await stage.startSingle({ ...PATIENT, delaysChecks: true });
+  stage.setFault({ ...COMMAND, behaviour: "lasts" });
+  const answer = member.run("slow");
+  const { index, skipCalls } = await member.logged("handlerStuck");
+  if (when === "at once") {
+    stage.setFault(undefined);
+    expect(await answer).toMatchObject({ status: 200 });
+  } else {
+    await member.child.kill();
+    stage.setFault(undefined);
+    await member.start();
+  }
+  const refusal = `names commands.Run in entry ${index}, which this server has answered`;
+  await expect(member.start({ skipCalls })).rejects.toThrow(refusal);
+  await member.start();
+  expect(await member.run("slow")).toMatchObject({ status: 200 });
+  expect(await stage.list("skipped")).toEqual([]);
 });
 
 test("a query that is killed before its limit is answered", async () => {

@@ -34,6 +34,8 @@ export interface ChildOptions {
   readonly faultFile: string;
   readonly isEmbedded?: boolean;
   readonly isDebugged?: boolean;
+  /** The log gets no record of the last command's outcome, as just after its answer. */
+  readonly delaysChecks?: boolean;
   readonly hasBusyThread?: boolean;
   /** As on any system but Linux. */
   readonly lacksProc?: boolean;
