@@ -138,7 +138,7 @@ export class MemberApplication {
       this.#shell.step({ type: "failed", error });
       return;
     }
-    supervision.roleChanged(role.role === "leader", state.replicated.appliedIndex > 0);
+    supervision.roleChanged(role.role === "leader", state.replicated.appliedIndex);
     commitProblems.clear();
     this.#shell.step({ type: "role", role });
     backups.updateShipper();
