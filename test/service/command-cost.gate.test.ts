@@ -18,15 +18,17 @@ const ROUNDS = 100;
 const SPAN = 5;
 const BATCH = 20;
 /** The check of the directory and the two `pread` make sure that the entry has reached a file which the next start will read. */
-const COMMAND = { read: 1, pwrite: 1, stat: 1, pread: 2, write: 1 };
+const COMMAND = { read: 1, pwrite: 1, note: 1, stat: 1, pread: 2, write: 1 };
+/** The unflushed write to the file `last-answered`. */
+const NOTE = /^pwrite.*, 14, 0\)/;
 const QUERY = { read: 1, stat: 1, write: 1 };
 
 test.for([
-  ["a lone command", 1_295, COMMAND, 1, () => transfer()],
-  ["a command in a batch", 660, COMMAND, BATCH, () => Promise.all(Array.from({ length: BATCH }, transfer))],
-  ["a lone query", 430, QUERY, 1, () => client.query({ type: "GetBalance", id: 1 })],
-  ["a lone command over HTTP", 1_885, undefined, 1, () => post("/commands/Transfer", { from: 1, to: 2 })],
-  ["a lone query over HTTP", 715, undefined, 1, () => post("/queries/GetBalance", { id: 1 })],
+  ["a lone command", 1_335, COMMAND, 1, () => transfer()],
+  ["a command in a batch", 665, COMMAND, BATCH, () => Promise.all(Array.from({ length: BATCH }, transfer))],
+  ["a lone query", 445, QUERY, 1, () => client.query({ type: "GetBalance", id: 1 })],
+  ["a lone command over HTTP", 1_955, undefined, 1, () => post("/commands/Transfer", { from: 1, to: 2 })],
+  ["a lone query over HTTP", 755, undefined, 1, () => post("/queries/GetBalance", { id: 1 })],
 ] as const)("%s calls at most %i of hawser's functions", async ([, ceiling, systemCalls, count, run]) => {
   const { name, calls } = await measure(run);
   const total = sum(Object.values(calls)) / SPAN / count;
@@ -152,7 +154,7 @@ function systemCallsOf(name: string): Record<string, number> {
   expect(at("end")).toBeGreaterThan(at("warm"));
   const counts: Record<string, number> = {};
   for (const line of lines.slice(at("warm"), at("end"))) {
-    const call = /^(?:epoll|pread|pwrite|stat|\w+)/.exec(line)?.[0] ?? line;
+    const call = NOTE.test(line) ? "note" : (/^(?:epoll|pread|pwrite|stat|\w+)/.exec(line)?.[0] ?? line);
     counts[call] = (counts[call] ?? 0) + 1;
   }
   return counts;
