@@ -11,6 +11,7 @@ frame:
   version: u8
   tag: u8
   byteOrder: big
+  maxSize: 1MiB
   # The file is overwritten in place, so the end of a longer record can remain.
   trailing: ignore
 

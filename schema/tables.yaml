@@ -105,7 +105,10 @@ types:
         doc: No attempt is left.
         fields:
           problem: Text
-          isFinal: { type: bool?, since: 5, doc: "True if the job has had its effect, so its parts must not run again." }
+          isFinal:
+            type: bool?
+            since: 5
+            doc: True if the job has had its effect, so its parts must not run again.
 
   Rule:
     since: 2
