@@ -153,7 +153,7 @@ export class MemberApplication {
     }
     // A store that may be outdated gets no callers and no entries.
     if (role.role === "leader" && backups.comparison?.isPending) return;
-    supervision.roleChanged(role.role === "leader", state.replicated.appliedIndex > 0);
+    supervision.roleChanged(role.role === "leader", state.replicated.appliedIndex);
     commitProblems.clear();
     this.#shell.step({ type: "role", role });
     backups.updateShipper();

@@ -2,17 +2,18 @@
 
 import { spawnSync } from "node:child_process";
 import fs, { readFileSync } from "node:fs";
-import { open } from "node:inspector";
+import { open, url } from "node:inspector";
 import { syncBuiltinESMExports } from "node:module";
 import { Worker } from "node:worker_threads";
 import { runService, startService } from "hawser";
+import { limits } from "hawser/server";
 import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import { withBatchedMigrations } from "../../../verify/shared/batched-migrations.ts";
 import { built, Probe, type ProbeContext } from "../probe.ts";
 import type { ChildOptions, Fault } from "./stage.ts";
 
 const options: ChildOptions = JSON.parse(process.argv[2] as string);
-const { faultFile, isEmbedded, isDebugged, hasBusyThread, lacksProc, settings } = options;
+const { faultFile, isEmbedded, isDebugged, delaysChecks, hasBusyThread, lacksProc, settings } = options;
 const readFault = (): Partial<Fault> => JSON.parse(readFileSync(faultFile, "utf8"));
 
 const behaviours = {
@@ -32,6 +33,11 @@ const behaviours = {
   lasts() {
     console.log("began");
     while (readFault().path !== undefined);
+    return "done";
+  },
+  breaks() {
+    // biome-ignore lint/suspicious/noDebugger: the test attaches a debugger
+    debugger;
     return "done";
   },
   sleeps: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
@@ -57,7 +63,11 @@ migratorOf(stateMachine)?.watchCalls({
   ended() {},
 });
 
-if (isDebugged) open(0, "127.0.0.1");
+if (isDebugged) {
+  open(0, "127.0.0.1");
+  console.log(`inspector ${url()}`);
+}
+if (delaysChecks) Object.assign(limits, { lastCheckAfterMs: 3_600_000 });
 if (hasBusyThread) new Worker("for (;;);", { eval: true, execArgv: [] }).unref();
 if (lacksProc) {
   const { openSync } = fs;
