@@ -24,7 +24,7 @@ messages:
         inode:
           type: u64
           example: 7
-          doc: That of the file with this record. It differs in a copy, whose original may have answered the call since.
+          doc: Ignored. Release 0.5.0 wrote that of the file with this record.
         handler: { type: string<u16>, example: commands.Pay, doc: "The handler's place in the service's code." }
         index: { type: u53, example: 7, doc: "The call's entry of the log." }
         id: { type: u53, example: 17, doc: "The id of the state machine's call." }

@@ -24,6 +24,10 @@ await run(post(), {
   onReport() {
     if (hasOwnBug) setTimeout(thrower("a bug of onReport"));
   },
+  onRequest(_, response) {
+    failLater("in onRequest");
+    response.end();
+  },
   routes: {
     "public POST /client"(_, { client }) {
       // Only users may ban.

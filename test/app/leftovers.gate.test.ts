@@ -13,7 +13,8 @@ test.each(["throw", "strict"])(
     const server = new ServiceProcess([`--unhandled-rejections=${mode}`, ...sourceFlags, program], SETTINGS);
     const { httpAddress } = await server.serving();
     const call = (path: string) => fetch(httpAddress + path, { method: "POST" });
-    for (const path of ["/client", "/caller", "/timer", "/body", "/job"]) expect((await call(path)).status).toBe(200);
+    for (const path of ["/client", "/caller", "/timer", "/body", "/job", "/other"])
+      expect((await call(path)).status).toBe(200);
     await (await call("/signal")).body?.cancel();
 
     const leftovers = () =>
@@ -30,6 +31,7 @@ test.each(["throw", "strict"])(
         expect.stringMatching(/^requestFailed POST \/client: .*Ban/),
         "requestFailed POST /signal: in a listener",
         "requestFailed POST /timer: in a timer",
+        "requestFailed undefined: in onRequest",
       ]),
     );
 

@@ -1,10 +1,5 @@
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
-import {
-  createServer,
-  limits,
-  type ServerOptions,
-  type ServerReport,
-} from "hawser/server";
+import { createServer, limits, type ServerOptions, type ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, vi } from "vitest";
 import type { ContinuousBackupOptions } from "../../runtime/server/archive/options.ts";

@@ -42,6 +42,7 @@ export class Deployment {
   /** Starts the servers that are down. If any refuses, or waits for its archive, this stops all, and resolves with their messages. */
   async start(): Promise<string | undefined> {
     const { machines } = this.setup;
+    for (const machine of machines) if (!machine.isUp) this.#launch(machine);
     const areReady = await Promise.all(machines.map((machine) => this.#supervise(machine)));
     if (!areReady.includes(false)) return undefined;
     await this.end("SIGTERM");
@@ -159,9 +160,10 @@ export class Deployment {
       needed.some(({ isUp }) => !isUp) ||
       machine.archiveWait !== undefined ||
       (await machine.status())?.readiness.ready;
-    for (let starts = etcd !== undefined && ledger.isOld ? 3 : 1; starts > 0 && !machine.isUp; starts--) {
-      this.#launch(machine);
+    for (let restarts = etcd !== undefined && ledger.isOld ? 2 : 0; ; restarts--) {
       await waitFor("recovers", `${machine.name} is ready, or exits`, isSettled);
+      if (machine.isUp || restarts === 0) break;
+      this.#launch(machine);
     }
     return machine.isUp && machine.archiveWait === undefined;
   }

@@ -110,13 +110,14 @@ test("new code that loops in an answered command cannot skip it", async () => {
   expect(await member.run("answered")).toEqual(answer);
 });
 
-test("a copy of the store does not trust the mark, and starts with the printed setting", async () => {
+test("a store that has lost its mark starts with the printed setting", async () => {
   const stage = new Stage();
   const member = await stage.startSingle();
   stage.setFault(COMMAND);
   await member.run("endless");
   const data = stage.path("copy");
-  cpSync(stage.path("data"), data, { recursive: true, filter: (path) => !lstatSync(path).isSocket() });
+  const isKept = (path: string) => !lstatSync(path).isSocket() && !path.includes("/call-");
+  cpSync(stage.path("data"), data, { recursive: true, filter: isKept });
   await member.launch({ data });
   const { index, msg, skipCalls } = await member.logged("handlerStuck");
   expect(msg).toContain(`start once with SKIP_CALLS=${skipCalls}`);
