@@ -144,7 +144,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   },
   "The exceptions are": { nemesis: ["no process fails"] },
   "A command that does not end": notAGuarantee,
-  "An error of work that a handler has left behind": notAGuarantee,
+  "An error in a promise, timer or call": { nemesis: ["no process fails", "a faulty handler has its planned outcome"] },
   "Buffers are never shared": { nemesis: ["a call fails only for its own bad input"], simulator: ["honest outcome"] },
 
   "Each answer waits until": { nemesis: [kept, refusedStart] },

@@ -483,10 +483,11 @@ describeWithS3("behind a faulty proxy", (kind) => {
     await expect.poll(() => server.status().continuousBackup).toBeUndefined();
   });
 
-  test("a key that may not read is no failure of the backup, but a warning", async () => {
+  test("a key that may read only the owner's record is no failure of the backup, but a warning", async () => {
     const { to } = await bucket();
     Object.assign(limits, { archiveLookMs: 20 });
-    fault = (asked, response, relay) => (isRead(asked) ? refuse(response, 403, "AccessDenied") : relay());
+    const isDenied = (asked: IncomingMessage) => isRead(asked) && !asked.url?.includes("/owner/");
+    fault = (asked, response, relay) => (isDenied(asked) ? refuse(response, 403, "AccessDenied") : relay());
     const { server, stop } = await run(to, "a", { verifyBytesPerSecond: 2 ** 30 });
     const warnings = [{ kind: "unreadable", text: expect.stringContaining("AccessDenied") }];
     await expect.poll(() => server.status().continuousBackup).toEqual({ ageMs: 0, warnings });

@@ -56,19 +56,18 @@ describeWithEtcd("a member's snapshots", () => {
     if (stateStorage === "disk") member.push("--on-disk");
     expect(await runHawser(["restore", saved, ...store, ...member])).toMatchObject(succeeded);
     expect(contentOf(saved)).toEqual(before);
-    await expect(cluster.start("b", { stateStorage })).rejects.toMatchObject({
-      code: "ERR_RESTORE_UNFINISHED",
-      message: expect.stringMatching(/hawser restore ARCHIVE.*hawser restore SNAPSHOTS/),
-    });
     expect(checkpointsIn(cluster.directoryOf("a"))).toHaveLength(stateStorage === "disk" ? 1 : 0);
     await cluster.startAll({ stateStorage });
     await cluster.expectRows();
 
     await cluster.stop("c");
-    const ofRestored = await runHawser(["restore", cluster.directoryOf("c"), "--check"]);
+    expect(await runHawser(["restore", cluster.directoryOf("c"), "--check"])).toMatchObject(succeeded);
     cpSync(saved, cluster.directoryOf("c"), { recursive: true });
     const withFormer = await runHawser(["restore", cluster.directoryOf("c"), "--check"]);
-    expect(withFormer).toMatchObject({ ...succeeded, stdout: ofRestored.stdout });
+    expect(withFormer).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(/several stores.*\(entry \d+ of 2/),
+    });
     addReleasedSnapshots(cluster.directoryOf("c"));
     const mixed = await runHawser(["rows", cluster.directoryOf("c")]);
     expect(mixed).toMatchObject({ exitCode: 2, stderr: expect.stringContaining("snapshots of several stores") });

@@ -9,7 +9,7 @@ import { registerRow } from "../register-rows.ts";
 import { jsonLines, type Testbed } from "../testbed.ts";
 import { failureOf, meansTryAgain, type World } from "../world.ts";
 
-type Mistake = "loop" | "timer" | "budget" | "platformUuid" | "date" | "uuid";
+type Mistake = "loop" | "timer" | "budget" | "platformUuid" | "date" | "uuid" | "leftover";
 
 interface Outcome {
   readonly at: number;
@@ -38,6 +38,11 @@ const mistakes = {
   platformUuid: () => randomUUID(),
   date: ({ atUnixMs }: Context) => `${Date.now() - atUnixMs} ms from the entry`,
   uuid: (context: Context) => context.random.uuid(),
+  leftover() {
+    setTimeout(() => JSON.parse("{"));
+    void Promise.resolve().then(() => void Promise.reject(new Error("nobody awaits this")));
+    return "left";
+  },
 };
 
 const EXPECTED: Readonly<Record<Outcome["mistake"], { text: RegExp; hasRow?: true; skipped?: string }>> = {
@@ -47,6 +52,7 @@ const EXPECTED: Readonly<Record<Outcome["mistake"], { text: RegExp; hasRow?: tru
   platformUuid: { text: /commands\.Misbehave calls .*randomUUID/ },
   date: { text: /^0 ms from the entry$/, hasRow: true },
   uuid: { text: /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/, hasRow: true },
+  leftover: { text: /^left$/, hasRow: true },
   query: { text: /queries\.Endless did not end/ },
 };
 
@@ -157,7 +163,7 @@ async function endlessQuery({ world, testbed }: EventContext, { outcomes }: Seen
 
 async function carelessCommands({ world, testbed }: EventContext, { outcomes }: Seen): Promise<void> {
   const calls = [];
-  for (const mistake of ["budget", "platformUuid", "date", "uuid", "uuid"] as const) {
+  for (const mistake of ["budget", "platformUuid", "date", "uuid", "uuid", "leftover"] as const) {
     const key = randomUUID();
     calls.push({ mistake, key, first: await misbehave(world, mistake, key) });
   }

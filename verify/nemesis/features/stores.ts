@@ -83,7 +83,7 @@ async function restore(context: EventContext, signal: "SIGKILL" | "SIGTERM", isD
   const { history } = world;
   const stopMs = await stopAll(testbed, signal);
   const repair = isDamaged ? damageNewestSnapshot(testbed) : undefined;
-  const index = reachedIndex(await testbed.restore(testbed.archive));
+  const index = reachedIndex(await testbed.restore(testbed.archive, "--take-over"));
   repair?.();
   const kept = allCalls(history).filter(({ answers }) =>
     answers.some((one) => one.index <= index && !lostIn(history, one)),
