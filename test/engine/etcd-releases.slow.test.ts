@@ -2,7 +2,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "hawser/client";
 import {
   limits,
@@ -16,8 +15,6 @@ import { etcdEngine } from "hawser/server/etcd";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { decodeFileMessage } from "../../generated/member-snapshots/codec.ts";
-import { readinessOf } from "../../runtime/admin/readiness.ts";
-import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
 
 // Tests new releases of a state machine, and members that diverge, on three servers.
@@ -52,36 +49,11 @@ describeWithEtcd("releases on a cluster", () => {
       expect(totalOf(healed)).toBe("10");
     });
 
-    test("a follower without a version reports that it diverges, and goes on", async () => {
-      const cluster = await newCluster(place);
-      const machines = { a: till(), b: till(), c: till({}, 7) };
-      await cluster.start("a", machines.a);
-      await cluster.leader();
-      await cluster.start("b", machines.b);
-
-      const wrong = await cluster.start("c", machines.c);
-      await cluster.pay();
-      await expect.poll(() => cluster.reported("memberDiverged")).toMatchObject([{ memberId: "c" }]);
-      await cluster.pay();
-      await expect.poll(() => totalOf(machines.c)).toBe("34");
-      expect(wrong.status()).toMatchObject({ phase: "serving", divergedIndex: expect.any(Number) });
-    });
-
-    test("a follower without a version that has diverged is not ready, does not lead, and passes nothing on", async () => {
+    test("a follower without a version stops too, and passes nothing on", async () => {
       const { cluster, wrong } = await withDivergedMember(place);
-      expect(readinessOf(problemsOf(wrong.problemFacts()))).toEqual({
-        ready: false,
-        reason: expect.stringContaining("has diverged"),
-      });
+      await expect(wrong.stopped).rejects.toMatchObject({ code: "ERR_DIVERGED" });
       await cluster.stop("b");
       await cluster.stop("a");
-      // A vacant leadership is claimed within a tenth of the election timeout.
-      await expect.poll(() => wrong.leadership).toEqual({ role: "follower" });
-      await delay(ELECTION_TIMEOUT_MS / 5);
-      expect(wrong.leadership.role).toBe("follower");
-      const code = place === "etcd" ? "ERR_NOT_LEADER" : "ERR_UNAVAILABLE";
-      await expect(wrong.snapshot()).rejects.toMatchObject({ code });
-      await expect(wrong.backup().next()).rejects.toMatchObject({ code: "ERR_NOT_LEADER" });
       await cluster.start("a", till());
       expect(await cluster.pay()).toBe("20");
       const healed = till();
@@ -204,11 +176,8 @@ describeWithEtcd("releases on a cluster", () => {
   test("a leader that began with the newest snapshot needs no other one for a member that has diverged", async () => {
     const { cluster } = await withDivergedMember("etcd");
     await cluster.stop("b");
-    const leader = cluster.server("a");
     await (await connect({ members: cluster.members })).close();
     await cluster.stop("a");
-    await expect.poll(() => cluster.server("c").appliedIndex).toBe(leader.appliedIndex);
-    await cluster.stop("c");
     const next = await cluster.start("b", till());
     await expect.poll(() => cluster.reported("memberDiverged").length).toBeGreaterThan(1);
     await next.snapshot();

@@ -117,13 +117,11 @@ test("hawser's engines of one member upgrade, even if the server names other ser
   expect(onReport).not.toHaveBeenCalledWith(WARNING);
 });
 
-test("a member that has diverged does not lead", async () => {
-  const { log, first, b } = await startPair({}, { stateMachine: desk({ apply: () => bytes("other") }) });
+test("a member that has diverged stops", async () => {
+  const { first, b } = await startPair({}, { stateMachine: desk({ apply: () => bytes("other") }) });
   const client = await open(first);
   await order(client, "a");
   await client.close();
-  await until(() => b.status().divergedIndex !== undefined);
-  await log.lead("b");
   await expect(b.stopped).rejects.toMatchObject({ code: "ERR_DIVERGED" });
 });
 

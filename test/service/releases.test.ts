@@ -13,6 +13,7 @@ import {
 import { lmdbEngine } from "hawser/server/lmdb";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
+import { useLimits } from "../support/use-limits.ts";
 
 /** Tests new releases of a state machine on one machine. */
 const bytes = (text: string) => new TextEncoder().encode(text);
@@ -104,27 +105,21 @@ describe("after a clean stop", () => {
 });
 
 describe("in a replay", () => {
-  test("changed code without a version reports the entry, and goes on", async () => {
-    await sellTwo({}, replayed);
-    const server = await start(shop(() => 1));
-    const [{ index }] = reported("diverged") as [ServerReport & { index: number }];
-    expect(index).toBeGreaterThanOrEqual(3);
-    expect(server.status().divergedIndex).toBe(index);
-    expect(await buy(server)).toBe("49 A7");
-  });
-
-  test("changed code with the same version is refused, until the operator accepts that entry", async () => {
-    await sellTwo({ version: 1 }, replayed);
-    const changed = () => shop(() => 1, { version: 1 });
-    const error = await start(changed()).catch((thrown) => thrown);
-    expect(error.code).toBe("ERR_DIVERGED");
-    const index = Number(/acceptDivergence: (\d+)/.exec(error.message)?.[1]);
-    await expect(start(changed(), { acceptDivergence: index + 1 })).rejects.toMatchObject({ code: "ERR_DIVERGED" });
-    const accepting = await start(changed(), { acceptDivergence: index, ...replayed });
-    expect(reported("divergenceAccepted")).toEqual([{ type: "divergenceAccepted", index }]);
-    await accepting.stop();
-    expect(await buy(await start(changed()))).toBe("49 A7");
-  });
+  test.each([{ version: 1 }, {}])(
+    "changed code with %j is refused, until the operator accepts that entry",
+    async (more) => {
+      await sellTwo(more, replayed);
+      const changed = () => shop(() => 1, more);
+      const error = await start(changed()).catch((thrown) => thrown);
+      expect(error.code).toBe("ERR_DIVERGED");
+      const index = Number(/acceptDivergence: (\d+)/.exec(error.message)?.[1]);
+      await expect(start(changed(), { acceptDivergence: index + 1 })).rejects.toMatchObject({ code: "ERR_DIVERGED" });
+      const accepting = await start(changed(), { acceptDivergence: index, ...replayed });
+      expect(reported("divergenceAccepted")).toEqual([{ type: "divergenceAccepted", index }]);
+      await accepting.stop();
+      expect(await buy(await start(changed()))).toBe("49 A7");
+    },
+  );
 
   test("an accepted difference ends the sessions", async () => {
     const server = await start(
@@ -228,32 +223,32 @@ test("a snapshot on demand has what was answered, and is not repeated", async ()
 });
 
 test.each([5, 6] as const)("a refused entry stays refused without the option, in format %d", async (logFormatMax) => {
+  useLimits({ lastCheckAfterMs: 3_600_000 });
   const options = { logFormatMax, ...replayed };
   const first = await start(
     shop(() => 0),
     options,
   );
-  await buy(first, "A7");
-  await first.stop();
-  await (
-    await start(
+  const client = await connect({ members: { a: first.address } });
+  onTestFinished(() => client.disconnect());
+  await client.submit(bytes("A7"));
+  // As after a kill, no later entry shows that the command was answered. Refusing it would be a divergence otherwise.
+  cpSync(join(folder, "data"), join(folder, "copy"), { recursive: true, filter: (path) => !statSync(path).isSocket() });
+  const startCopy = (more = {}) =>
+    start(
       shop(() => 0),
-      { ...options, refuseEntries: [2] },
-    )
-  ).stop();
-  expect(
-    await buy(
-      await start(
-        shop(() => 0),
-        options,
-      ),
-    ),
-  ).toBe("100 ");
+      { ...options, ...more },
+      "copy",
+    );
+  await (await startCopy({ refuseEntries: [2] })).stop();
+  expect(await buy(await startCopy())).toBe("100 ");
 });
 
 test.each([0, "1.2", 1.5])("a state machine's own property version, %j, declares none", async (version) => {
   await sellTwo({ version: version as number }, replayed);
-  expect(await buy(await start(shop(() => 1, { version: version as number })))).toBe("49 A7");
+  const server = await start(shop(() => 0, { version: version as number }));
+  expect(server.status().version).toBe(1);
+  expect(await buy(server)).toBe("0 A7,A8");
 });
 
 test.each([

@@ -144,6 +144,10 @@ class SharedLogEngine implements ConsensusEngine {
         this.#appliedIndex += 1;
         await this.#application.onEntry(entry);
       }
+    } catch (error) {
+      const application = this.#application;
+      this.#application = undefined;
+      application?.onFatal(error as Error);
     } finally {
       // This must happen in the same step as the last check, or an entry that arrives in between is not applied.
       this.#applying = undefined;

@@ -465,7 +465,7 @@ export const alertScenarios: readonly AlertScenario[] = [
   },
   {
     alert: "MemberDiverged",
-    title: "a member without a version goes on until it is started again",
+    title: "a member has diverged, and its process is scraped until it is started again",
     series: divergence("b", "self", level([10, 0], [90, 1], [10, 0]), level([10, 0], [90, 100_000_007], [10, 0])),
     labels: { job: "kv", member: "b", subject: "self" },
     detail: "The entry is 100000007.",

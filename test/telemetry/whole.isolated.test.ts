@@ -358,9 +358,13 @@ describe("what servers and clients do is seen", () => {
     await client.close();
     await first.stop();
     const stateMachine = desk({ apply: () => bytes("other") });
-    const second = await watch.serve({ engine: lmdbEngine({ directory }), stateMachine, onReport() {} });
-    expect(watch.of("hawser.server.divergence.entry", { subject: "self" })).toBe(index);
-    await second.stop();
+    let entry: unknown;
+    const onReport = ({ type }: { readonly type: string }) => {
+      if (type === "diverged") entry = watch.of("hawser.server.divergence.entry", { subject: "self" });
+    };
+    const second = watch.serve({ engine: lmdbEngine({ directory }), stateMachine, onReport });
+    await expect(second).rejects.toMatchObject({ code: "ERR_DIVERGED" });
+    expect(entry).toBe(index);
     expect(watch.of("hawser.server.divergences", { subject: "self" })).toBe(1);
   });
 

@@ -14,8 +14,7 @@ import { appliedVersions, divergence, incompatibilityOf } from "./release-rules.
 
 /**
  * Keeps a member from applying an entry in three cases: the member's code cannot run or read the entry, the entry belongs to
- * another service, or the entry's check shows that the member has diverged. A state machine without a declared version
- * continues after a divergence, but in a cluster its member then stops leading and storing snapshots.
+ * another service, or the entry's check shows that the member has diverged. The member then stops.
  */
 export class EntryGuard {
   /**
@@ -24,13 +23,10 @@ export class EntryGuard {
   hasAccepted = false;
   /** The first entry whose outcome differs here from the outcome on the leader that answered the entry. */
   divergedIndex: number | undefined;
-  /** Why this member must not lead or store a snapshot: it has diverged, and other members have the right state. */
-  quarantineError: EngineError | undefined;
   readonly #member: MemberContext;
   readonly #notes: MemberNotes;
   /** Settles when the engine has deleted the snapshots with the diverged state. */
   #snapshotsDeleted: Pending | undefined;
-  #reportDueAt = Number.NEGATIVE_INFINITY;
 
   constructor(member: MemberContext, notes: MemberNotes) {
     this.#member = member;
@@ -51,7 +47,7 @@ export class EntryGuard {
     }
     const differing = divergence(member.replicated, entry);
     const error =
-      (differing === undefined ? undefined : this.#diverged(differing, entry)) ??
+      (differing === undefined ? undefined : this.#diverged(differing)) ??
       this.#unable(entry) ??
       (aheadCodeOf(member) !== undefined || entry.ahead !== undefined ? foreignEntryError(member, entry) : undefined) ??
       this.#misread(entry) ??
@@ -70,9 +66,9 @@ export class EntryGuard {
     this.#member.emit({ type: "refuse", error });
   }
 
-  #diverged(index: number, entry: AppliedEntry): EngineError | undefined {
+  #diverged(index: number): EngineError | undefined {
     const member = this.#member;
-    const { versions, acceptDivergence } = member.options;
+    const { acceptDivergence } = member.options;
     // Once one entry has diverged, later ones may differ too. So the operator's consent covers the rest of this replay.
     if (member.phase === "starting" && (this.hasAccepted || acceptDivergence === index)) {
       if (!this.hasAccepted) member.report({ type: "divergenceAccepted", index });
@@ -80,24 +76,12 @@ export class EntryGuard {
       return undefined;
     }
     const handlers = migratorOf(member.options.stateMachine)?.handlersIn(index) ?? [];
-    const isFirst = this.divergedIndex === undefined;
-    this.divergedIndex ??= index;
+    this.divergedIndex = index;
     // A member without peers keeps its snapshots, because nobody could give it a better state.
-    if (isFirst && this.#notes.isCluster && member.memberIds.length !== 1) {
-      this.quarantineError = divergedError(index, handlers);
+    if (this.#notes.isCluster && member.memberIds.length !== 1)
       this.#snapshotsDeleted = member.ask({ type: "quarantine", index: index - member.indexBase });
-    }
-    // Limits the rate of reports, because a state machine that is not deterministic diverges in every entry.
-    if (member.now >= this.#reportDueAt) {
-      this.#reportDueAt = member.now + REPORT_EVERY_MS;
-      member.report({ type: "diverged", index, ...(handlers.length > 0 && { handlers }) });
-    }
-    if (versions.isDeclared) return divergedError(index, handlers);
-    if (isFirst) {
-      this.#notes.noteProblem(entry.index - member.indexBase, index);
-      this.#notes.post();
-    }
-    return undefined;
+    member.report({ type: "diverged", index, ...(handlers.length > 0 && { handlers }) });
+    return divergedError(index, handlers);
   }
 
   /**
@@ -193,4 +177,3 @@ function misreadError(index: number, problem: string): EngineError {
 }
 
 const NONE: readonly never[] = [];
-const REPORT_EVERY_MS = 60_000;

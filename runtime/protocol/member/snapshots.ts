@@ -207,7 +207,7 @@ export class Snapshots {
 
   get #maySave(): boolean {
     const { phase, isLeader, options } = this.#member;
-    if (this.#guard.quarantineError !== undefined || this.isRestoring || phase === "stopped") return false;
+    if (this.#guard.divergedIndex !== undefined || this.isRestoring || phase === "stopped") return false;
     return isLeader || options.engine.savesOnEveryMember === true;
   }
 

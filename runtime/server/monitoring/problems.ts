@@ -9,7 +9,6 @@ import type { BackupWarning } from "../archive/warnings.ts";
 import type { ReachedLimit } from "./capacity-monitor.ts";
 import type { ServerStatus } from "./server-status.ts";
 import {
-  divergenceProblem,
   lagProblem,
   leaderProblem,
   linkProblem,
@@ -92,7 +91,6 @@ const RULES: readonly Rule[] = [
   { name: "not_serving", ...UNREADY, find: phaseProblem },
   { name: "retired", ...UNREADY, find: moveProblem },
   { name: "loading", ...UNREADY, find: loadProblem },
-  { name: "diverged", ...UNREADY, find: divergenceProblem },
   { name: "name_taken", ...UNREADY, find: nameProblem },
   { name: "no_leader", ...UNREADY, find: leaderProblem },
   {

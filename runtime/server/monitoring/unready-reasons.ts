@@ -27,12 +27,6 @@ export function loadProblem({ loading, lacksSnapshot = false, appliedIndex }: Se
   return parts.join(", ");
 }
 
-/** A diverged member that leads stays ready, because it is the only member, so no other could serve better. */
-export function divergenceProblem({ divergedIndex, leadership }: ServerStatus): string | undefined {
-  if (divergedIndex === undefined || leadership.role === "leader") return undefined;
-  return `the member has diverged at entry ${divergedIndex}, so it does not lead. Start it again while another one leads, or with the code that answered; as the last resort with ACCEPT_DIVERGENCE=${divergedIndex}, or the option acceptDivergence: ${divergedIndex}`;
-}
-
 export function linkProblem({ isCutOff = false }: ServerStatus): string | undefined {
   return isCutOff ? "the HTTP API of this member cannot reach the leader; its log says why" : undefined;
 }

@@ -15,7 +15,7 @@ const giving = <Result>(result: Result) =>
 
 describe("a member's state", () => {
   /** The snapshots of a leader that has applied one entry. `member.ask` throws its request. */
-  function snapshotsOf({ isRestoring = false, quarantineError = undefined as Error | undefined, ...changes }) {
+  function snapshotsOf({ isRestoring = false, divergedIndex = undefined as number | undefined, ...changes }) {
     const ask = ({ type }: { readonly type: string }) => {
       throw new Error(`asked for ${type}`);
     };
@@ -26,7 +26,7 @@ describe("a member's state", () => {
       replicated: { appliedIndex: 1, service: { version: 1 } },
       ask,
     };
-    const snapshots = new Snapshots({ ...leader, ...changes } as never, { quarantineError } as never, {} as never);
+    const snapshots = new Snapshots({ ...leader, ...changes } as never, { divergedIndex } as never, {} as never);
     snapshots.changed(1);
     return Object.assign(snapshots, { isRestoring });
   }
@@ -36,7 +36,7 @@ describe("a member's state", () => {
   });
 
   test.each([
-    ["has diverged", { quarantineError: new Error("diverged") }],
+    ["has diverged", { divergedIndex: 1 }],
     ["is restoring a snapshot", { isRestoring: true }],
     ["has stopped", { phase: "stopped" }],
     ["follows, and only the leader stores snapshots", { isLeader: false }],

@@ -14,13 +14,6 @@ export const clusterMutations: readonly Mutation[] = [
   },
   {
     ...move,
-    name: "diverged-member-invited",
-    doc: "a member with a wrong state is asked to lead",
-    original: "note.divergedIndex !== undefined",
-    mutated: "false",
-  },
-  {
-    ...move,
     name: "unable-member-invited",
     doc: "a member that lacks the active version is asked to lead",
     original: "version < note.oldestVersion",
@@ -67,13 +60,6 @@ export const clusterMutations: readonly Mutation[] = [
     doc: "a follower answers although an entry before the barrier has made it unable",
     original: "hasPassed && this.#isAble()",
     mutated: "hasPassed",
-  },
-  {
-    ...query,
-    name: "diverged-follower-answers",
-    doc: "a follower answers from a state that it knows to be wrong",
-    original: "guard.divergedIndex !== undefined || ",
-    mutated: "",
   },
   {
     ...query,

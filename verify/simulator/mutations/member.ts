@@ -69,14 +69,7 @@ export const memberMutations: readonly Mutation[] = [
     name: "diverged-member-saves",
     doc: "a member that has diverged stores its wrong state",
     file: "member/snapshots.ts",
-    original: "this.#guard.quarantineError !== undefined || ",
-    mutated: "",
-  },
-  {
-    name: "diverged-member-leads",
-    doc: "a member that has diverged serves clients",
-    file: "member/leadership.ts",
-    original: "if (guard.quarantineError !== undefined) throw guard.quarantineError;",
+    original: "this.#guard.divergedIndex !== undefined || ",
     mutated: "",
   },
   {

@@ -63,10 +63,10 @@ export const releaseMutations: readonly Mutation[] = [
   },
   {
     name: "divergence-only-reported",
-    doc: "a member whose state machine has a version goes on after a difference",
+    doc: "a member goes on after a difference",
     file: guard,
-    original: "if (versions.isDeclared) return",
-    mutated: "if (false) return",
+    original: "return divergedError(index, handlers);",
+    mutated: "return undefined;",
   },
   {
     name: "refused-changes-kept",

@@ -314,6 +314,8 @@ export class ReleaseMember {
       this.#checkEntry(entry, stored, effects, before);
       isIdle = this.#requests.length === 0 && this.isServing && this.core.phase === "serving" && !this.#isRefusing;
     });
+    // A diverged member still runs until it has posted its note.
+    if (this.#isWrong && this.#isRefusing) this.step({ type: "snapshotWanted" });
     const isShort = !isIdle || this.#unsaved < this.#world.snapshotEntries;
     check(isShort, "short log", () => `${this.memberId} takes no snapshot`);
   }
@@ -364,12 +366,12 @@ export class ReleaseMember {
       `at entry ${entryIndex}, ${memberId} ${this.#isRefusing ? "stops" : "goes on"} and names entry ${divergedIndex}; its outcomes differ at ${differing}`;
     if (divergedIndex !== divergedBefore) {
       check(first !== undefined && (first !== differing || divergedIndex === first), "equal outcomes pass", told);
-      this.#world.count(code.isDeclared ? "diverged member stops" : "diverged member reports");
+      this.#world.count("diverged member stops");
       this.#isWrong = this.#world.memberIds.length > 1;
     }
     if (differing !== undefined && !(this.#hasAccepted && this.core.phase === "starting")) {
       const isNamed = divergedIndex !== undefined && divergedIndex <= differing;
-      check(isNamed && (this.#isRefusing || !code.isDeclared), "divergence found", told);
+      check(isNamed && this.#isRefusing, "divergence found", told);
     }
     if (!this.#isRefusing) {
       check(!facts.isRestoring, "complete restore", () => `${memberId} starts from a restore that has not finished`);
@@ -377,7 +379,7 @@ export class ReleaseMember {
       return;
     }
     const isUnable = facts.isRestoring || facts.version > code.version || facts.version < code.oldestVersion;
-    check(isUnable || (code.isDeclared && divergedIndex !== undefined), "equal outcomes pass", told);
+    check(isUnable || divergedIndex !== undefined, "equal outcomes pass", told);
     if (isUnable) this.#world.count("member refuses an entry");
     this.#world.note(told);
   }
