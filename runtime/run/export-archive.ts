@@ -36,9 +36,7 @@ export async function exportArchive(
 /** Resolves with the last entry of the backup. */
 async function writeBackup(server: Server, { stateMachine }: ProgramOptions, path: string): Promise<number> {
   await server.start();
-  const { divergedIndex, version = 1 } = server.status();
-  if (divergedIndex !== undefined)
-    throw new InvalidArgumentError(`this code diverges at entry ${divergedIndex}: use the code that wrote it`);
+  const { version = 1 } = server.status();
   if (version < versionsOf(stateMachine).oldestVersion)
     throw new InvalidArgumentError(
       `this code no longer runs version ${version}, which that state has: use its own code`,

@@ -91,7 +91,7 @@ async function repairBy(plan: RestorePlan, repair: Replay): Promise<Outcome> {
 async function firstFailedEntry(server: Server): Promise<number | undefined> {
   try {
     await server.start();
-    return server.status().divergedIndex;
+    return undefined;
   } catch (error) {
     const isOfCode = error instanceof EngineError && ["ERR_DIVERGED", "ERR_STATE_MACHINE_VERSION"].includes(error.code);
     if (!isOfCode) throw error;

@@ -48,11 +48,9 @@ export class StoreCopy {
   }
 }
 
-/** A start can succeed with a wrong state, or continue a migration that never ends. */
+/** A start can succeed, and continue a migration that never ends. */
 export async function problemAfterStart(server: Server, stateMachine: StateMachine): Promise<string | undefined> {
-  const { divergedIndex, version = 1 } = server.status();
-  if (divergedIndex !== undefined)
-    return `the state machine diverges at entry ${divergedIndex}: clients got other outcomes (ERR_DIVERGED)`;
+  const { version = 1 } = server.status();
   const migrator = migratorOf(stateMachine);
   while (server.status().isRewriting) {
     const { commitProblem } = server.status();

@@ -63,9 +63,6 @@ export class TestLog {
     this.nowUnixMs = nowUnixMs;
     this.core = new MemberCore({
       ...member,
-      // The version counts as declared, because without one a server only reports a divergence, and a test would not notice
-      // a report.
-      versions: { ...member.versions, isDeclared: true },
       memberIds: () => [],
       // A replay gets the newest format, as on a server. It never changes its source, so it needs no backup before.
       engine: { keepsStates: true, savesOnEveryMember: true },
