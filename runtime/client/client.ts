@@ -140,6 +140,8 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
   #isOutdated = false;
   #hasGroups = false;
   #closed: Promise<void> | undefined;
+  /** Settles when the newest save has ended. It never rejects. */
+  #saving: Promise<void> | undefined;
 
   /** For hawser's own use. Use `connect` instead. */
   static async open<Codec extends ClientCodec>(options: CheckedConnectOptions): Promise<Client<Codec>> {
@@ -152,7 +154,11 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       // If the session was resumed, do not end it: the caller still has its token.
       if (client.#session.sessionId === options.resumed?.sessionId)
         await client.#end({ type: "leave", reason: "connect failed" });
-      else await client.close();
+      else {
+        // `close` would wait for a save, which may be what has kept the client from connecting.
+        options.closing?.();
+        await client.#end({ type: "close" });
+      }
       throw error;
     }
     // Handlers may use the result of `connect`, so they wait for it.
@@ -436,11 +442,12 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
 
   /**
    * Ends the session and releases every resource. Calls that still wait fail with `ERR_CLOSED`. Resolves when the
-   * cluster has confirmed the end or `limits.closeTimeoutMs` has passed, and the connection is closed. You may call it twice.
+   * cluster has confirmed the end or `limits.closeTimeoutMs` has passed, the connection is closed, and a running
+   * `saveSession` has ended, so that the token can be deleted. You may call it twice.
    */
   close(): Promise<void> {
     this.#options.closing?.();
-    this.#closed ??= this.#end({ type: "close" });
+    this.#closed ??= this.#end({ type: "close" }).then(() => this.#saving);
     return this.#closed;
   }
 
@@ -450,7 +457,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
    */
   drain(): Promise<void> {
     this.#options.closing?.();
-    return this.#end({ type: "drain" });
+    return this.#end({ type: "drain" }).then(() => this.#saving);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -669,7 +676,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     const { saveSession } = this.#options;
     // The save runs in a later turn, so that errors thrown by `saveSession`, or calls that it makes, cannot
     // interrupt the effects of this step.
-    this.#claim
+    this.#saving = this.#claim
       ?.save(session, () => saveSession?.(copyOut(encodeSessionToken(session))))
       .then(
         () => this.#step({ type: "saved" }),
