@@ -197,7 +197,10 @@ function withCodecs<Codec extends StateMachineCodec>(codecs: Codecs, machine: Ty
       const own = typedContext(context);
       return machine.sessionCreated?.(session, own);
     },
-    sessionEnded: (session, reason, context) => machine.sessionEnded?.(session, reason, typedContext(context)),
+    // Clients learn whether this method exists.
+    ...(isHook(machine.sessionEnded) && {
+      sessionEnded: (session, reason, context) => machine.sessionEnded?.(session, reason, typedContext(context)),
+    }),
     versionChanged(from, context) {
       const own = typedContext(context);
       return machine.versionChanged?.(from, own);

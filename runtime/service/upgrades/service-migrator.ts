@@ -55,6 +55,7 @@ export interface CurrentState {
 export class ServiceMigrator implements Migrator {
   readonly system: SystemPort;
   readonly guard: Migrator["guard"];
+  readonly hasEndHandler: boolean;
   readonly hasConversions: boolean;
   readonly convertedCalls: { readonly count: number };
   readonly callVersions: Migrator["callVersions"];
@@ -92,6 +93,7 @@ export class ServiceMigrator implements Migrator {
     const { code } = present.calls;
     this.#code = code;
     this.guard = code.guard;
+    this.hasEndHandler = code.handlers.sessionEnded !== undefined;
     this.hasConversions = Boolean(code.definition.conversionPlan?.converted.length);
     this.convertedCalls = code.messages.converted;
     this.callVersions = new ServiceCallVersions(code);
