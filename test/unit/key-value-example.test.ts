@@ -3,23 +3,19 @@ import { expect, test } from "vitest";
 import * as keyValue from "../../examples/key-value/generated/codec.ts";
 import { KeyValueStore, storeCodec } from "../../examples/key-value/state-machine.ts";
 import type { LogRecord } from "../../generated/log/messages.ts";
-import { limits } from "../../runtime/limits.ts";
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
 
-/** What the key-value example does when a session leaves more server requests unread than the cluster keeps for it. */
-const lowered = { ...limits, serverRequestsPendingMax: 2 };
-
 type Session = "reader" | "writer";
 
-/** A log with two sessions: one that rarely reads, and one that writes. */
+/** A log with two sessions: one that watches, and one that writes. */
 class Log {
   readonly #replicated: ReplicatedState;
   #index = 0;
   #requestId = 0;
 
   constructor(stateMachine: StateMachine) {
-    this.#replicated = new ReplicatedState(stateMachine, lowered);
+    this.#replicated = new ReplicatedState(stateMachine);
     this.#append({ type: "CreateSession", sessionId: "reader", nonce: 1n, capabilities: { reads: "rarely" } });
     this.#append({ type: "CreateSession", sessionId: "writer", nonce: 2n, capabilities: {} });
   }
@@ -33,12 +29,6 @@ class Log {
   /** The server requests that a session has not read yet. */
   unread(sessionId: Session): readonly Uint8Array[] {
     return this.#replicated.sessions.get(sessionId)?.outbox.map(({ payload }) => payload) ?? [];
-  }
-
-  /** The session reads everything. */
-  read(sessionId: Session): void {
-    const requestId = this.#replicated.sessions.get(sessionId)?.outbox.at(-1)?.requestId ?? 0;
-    this.#append({ type: "AckServerRequest", sessionId, requestId });
   }
 
   #append(record: LogRecord): void {
@@ -63,7 +53,7 @@ async function chunksOf(machine: StateMachine): Promise<readonly Uint8Array[]> {
   return chunks;
 }
 
-test("key-value: a watcher that did not keep up is told the newest value of each key", async () => {
+test("key-value: a watcher is told each change, and snapshots keep the watchers", async () => {
   const machine = typed(storeCodec, new KeyValueStore());
   const log = new Log(machine);
   const set = (key: string, value: string) =>
@@ -72,14 +62,10 @@ test("key-value: a watcher that did not keep up is told the newest value of each
   for (const key of ["a", "b"]) log.command("reader", keyValue.encodeCommandMessage({ type: "Watch", key }));
   for (const value of ["1", "2", "3", "4"]) set("a", value);
   set("b", "5");
-  expect(told().map(({ value }) => value)).toEqual(["1", "2"]);
+  expect(told().map(({ value }) => value)).toEqual(["1", "2", "3", "4", "5"]);
 
   const [taken, copied] = await snapshots(machine, typed(storeCodec, new KeyValueStore()));
   expect(copied).toEqual(taken);
 
-  await checkSnapshotView(machine, () => {
-    log.read("reader");
-    set("c", "6");
-  });
-  expect(told().map(({ key, value }) => key + value)).toEqual(["a4", "b5"]);
+  await checkSnapshotView(machine, () => set("c", "6"));
 });
