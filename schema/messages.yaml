@@ -46,6 +46,10 @@ versions:
     doc: Adds the identity of a session, the own keys and the parts of jobs, and watches that change together.
   5: { status: frozen, packing: byte, doc: "A refusal is a value with named fields." }
   6: { status: frozen, packing: byte, doc: "A worker says if a job has run, but its result is invalid." }
+  7:
+    status: draft
+    packing: byte
+    doc: A server says that a request id belongs to another command, and whether the end of a session releases anything.
 
 frame:
   magic: zraft # 7a 72 61 66 74
@@ -372,6 +376,12 @@ types:
         tag: 9
         since: 3
         doc: The attempt that FinishWork names has already ended, or is not this worker's. The report changed nothing.
+      RequestIdUsed:
+        tag: 10
+        since: 7
+        doc: >-
+          Another command has this id, or the session is past it (see lowestPendingRequestId). So another process has
+          used the session. This copy of the command changed nothing, but an earlier copy may have been applied.
 
   QueryFailure:
     since: 2
@@ -583,6 +593,11 @@ messages:
           ignorable: true
           doc: A client that had another identity before must not send the calls that wait, even in a new session.
         schema: { type: ServiceSchema?, since: 4, ignorable: true, doc: "Absent if the state machine has no schema." }
+        hasEndHandler:
+          type: bool?
+          since: 7
+          ignorable: true
+          doc: True if the state machine acts on the end of a session, for example by releasing its locks.
 
     SessionContinued:
       tag: 2
@@ -605,6 +620,11 @@ messages:
           ignorable: true
           doc: A client that had another identity before must not send the calls that wait, even in a new session.
         schema: { type: ServiceSchema?, since: 4, ignorable: true, doc: "Absent if the state machine has no schema." }
+        hasEndHandler:
+          type: bool?
+          since: 7
+          ignorable: true
+          doc: True if the state machine acts on the end of a session, for example by releasing its locks.
 
     SessionRejected:
       tag: 3

@@ -75,7 +75,7 @@ import type {
 wire.requireCodeFormat(1);
 
 /** Versions of the protocol that this codec supports. */
-export type ProtocolVersion = 1 | 2 | 3 | 4 | 5 | 6;
+export type ProtocolVersion = 1 | 2 | 3 | 4 | 5 | 6 | 7;
 
 /** A message, and the version in which it was written. */
 export interface DecodedClientMessage {
@@ -149,6 +149,8 @@ function sizeMaxClientFrame(message: ClientMessage, version: ProtocolVersion): n
       return 6 + sizeMaxClientMessageV5(message);
     case 6:
       return 6 + sizeMaxClientMessageV6(message);
+    case 7:
+      return 6 + sizeMaxClientMessageV7(message);
     default:
       return 6;
   }
@@ -816,6 +818,137 @@ function sizeMaxWorkOutcomeV6(value: WorkOutcome): number {
   }
 }
 
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxClientMessageV7(message: ClientMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "CreateSession":
+      return 14 + sizeMaxCapabilities(message.capabilities);
+    case "ContinueSession":
+      return (
+        11 +
+        wire.stringSizeMax(message.sessionId) +
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+      );
+    case "KeepAlive":
+      return 9;
+    case "ClientRequest":
+      return (
+        33 +
+        wire.bytesSize(message.payload) +
+        (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "ServerRequestAck":
+      return 9;
+    case "CloseSession":
+      return 2;
+    case "ConnectionClosed":
+      return 1;
+    case "Query":
+      return (
+        17 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "Batch":
+      return 1 + sizeMaxClientBatchV7Items(message.items);
+    case "RequestTrace":
+      return 34;
+    case "Watch":
+      return (
+        13 +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "WatchCredit":
+      return 7;
+    case "Unwatch":
+      return 5;
+    case "FinishWork":
+      return (
+        31 +
+        sizeMaxWorkOutcomeV6(message.outcome) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "TakeWork":
+      return 21 + wire.stringSizeMax(message.capability);
+    case "GroupWatches":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxClientBatchV7Items(value: ReadonlyArray<ClientMessage>): number {
+  if (!wire.isList(value)) return 0;
+  let size = 2 + value.length * 4;
+  for (const item of value) size += sizeMaxInnerClientMessageV7(item);
+  return size;
+}
+
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxInnerClientMessageV7(message: ClientMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "CreateSession":
+      return 14 + sizeMaxCapabilities(message.capabilities);
+    case "ContinueSession":
+      return (
+        11 +
+        wire.stringSizeMax(message.sessionId) +
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+      );
+    case "KeepAlive":
+      return 9;
+    case "ClientRequest":
+      return (
+        33 +
+        wire.bytesSize(message.payload) +
+        (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "ServerRequestAck":
+      return 9;
+    case "CloseSession":
+      return 2;
+    case "ConnectionClosed":
+      return 1;
+    case "Query":
+      return (
+        17 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "RequestTrace":
+      return 34;
+    case "Watch":
+      return (
+        13 +
+        wire.bytesSize(message.payload) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "WatchCredit":
+      return 7;
+    case "Unwatch":
+      return 5;
+    case "FinishWork":
+      return (
+        31 +
+        sizeMaxWorkOutcomeV6(message.outcome) +
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+      );
+    case "TakeWork":
+      return 21 + wire.stringSizeMax(message.capability);
+    case "GroupWatches":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
 function writeClientFrame(
   target: wire.Target,
   start: number,
@@ -843,8 +976,11 @@ function writeClientFrame(
     case 6:
       target.bytes[start + 5] = 6;
       return writeClientMessageV6(target, start + 6, message);
+    case 7:
+      target.bytes[start + 5] = 7;
+      return writeClientMessageV7(target, start + 6, message);
     default:
-      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5, 6");
+      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5, 6, 7");
   }
 }
 
@@ -2207,6 +2343,155 @@ function writeWorkOutcomeV6Failed(target: wire.Target, start: number, value: Wor
   return isResultInvalidEnd;
 }
 
+/** Writes a message from its tag on, and returns where it ends. */
+function writeClientMessageV7(target: wire.Target, start: number, message: ClientMessage): number {
+  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
+  switch (message.type) {
+    case "CreateSession":
+      target.bytes[start] = 1;
+      return writeCreateSessionV2(target, start + 1, message);
+    case "ContinueSession":
+      target.bytes[start] = 2;
+      return writeContinueSessionV3(target, start + 1, message);
+    case "KeepAlive":
+      target.bytes[start] = 3;
+      return writeKeepAlive(target, start + 1, message);
+    case "ClientRequest":
+      target.bytes[start] = 4;
+      return writeClientRequestV3(target, start + 1, message);
+    case "ServerRequestAck":
+      target.bytes[start] = 5;
+      return writeServerRequestAck(target, start + 1, message);
+    case "CloseSession":
+      target.bytes[start] = 6;
+      return writeCloseSession(target, start + 1, message);
+    case "ConnectionClosed":
+      target.bytes[start] = 7;
+      return start + 1;
+    case "Query":
+      target.bytes[start] = 8;
+      return writeQueryV3(target, start + 1, message);
+    case "Batch":
+      target.bytes[start] = 9;
+      return writeClientBatchV7(target, start + 1, message);
+    case "RequestTrace":
+      target.bytes[start] = 10;
+      return writeRequestTrace(target, start + 1, message);
+    case "Watch":
+      target.bytes[start] = 11;
+      return writeWatch(target, start + 1, message);
+    case "WatchCredit":
+      target.bytes[start] = 12;
+      return writeWatchCredit(target, start + 1, message);
+    case "Unwatch":
+      target.bytes[start] = 13;
+      return writeUnwatch(target, start + 1, message);
+    case "FinishWork":
+      target.bytes[start] = 14;
+      return writeFinishWorkV6(target, start + 1, message);
+    case "TakeWork":
+      target.bytes[start] = 15;
+      return writeTakeWork(target, start + 1, message);
+    case "GroupWatches":
+      target.bytes[start] = 16;
+      return start + 1;
+    default:
+      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
+  }
+}
+
+function writeClientBatchV7(target: wire.Target, start: number, message: ClientBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeClientBatchV7Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeClientBatchV7Items(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<ClientMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ClientMessage;
+      const elementEnd = writeInnerClientMessageV7(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerClientMessageV7(target: wire.Target, start: number, message: ClientMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
+    switch (message.type) {
+      case "CreateSession":
+        target.bytes[start] = 1;
+        return writeCreateSessionV2(target, start + 1, message);
+      case "ContinueSession":
+        target.bytes[start] = 2;
+        return writeContinueSessionV3(target, start + 1, message);
+      case "KeepAlive":
+        target.bytes[start] = 3;
+        return writeKeepAlive(target, start + 1, message);
+      case "ClientRequest":
+        target.bytes[start] = 4;
+        return writeClientRequestV3(target, start + 1, message);
+      case "ServerRequestAck":
+        target.bytes[start] = 5;
+        return writeServerRequestAck(target, start + 1, message);
+      case "CloseSession":
+        target.bytes[start] = 6;
+        return writeCloseSession(target, start + 1, message);
+      case "ConnectionClosed":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Query":
+        target.bytes[start] = 8;
+        return writeQueryV3(target, start + 1, message);
+      case "RequestTrace":
+        target.bytes[start] = 10;
+        return writeRequestTrace(target, start + 1, message);
+      case "Watch":
+        target.bytes[start] = 11;
+        return writeWatch(target, start + 1, message);
+      case "WatchCredit":
+        target.bytes[start] = 12;
+        return writeWatchCredit(target, start + 1, message);
+      case "Unwatch":
+        target.bytes[start] = 13;
+        return writeUnwatch(target, start + 1, message);
+      case "FinishWork":
+        target.bytes[start] = 14;
+        return writeFinishWorkV6(target, start + 1, message);
+      case "TakeWork":
+        target.bytes[start] = 15;
+        return writeTakeWork(target, start + 1, message);
+      case "GroupWatches":
+        target.bytes[start] = 16;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
 /**
  * Writes the frame of a message, as a version writes it, into `target` from `offset` on, and returns where it
  * ends.
@@ -2256,7 +2541,8 @@ export function decodeClientMessage(frame: Uint8Array): DecodedClientMessage {
   if (version === 3) return { version: 3, message: readClientMessageV3(frame, 6, frame.length) };
   if (version === 4) return { version: 4, message: readClientMessageV4(frame, 6, frame.length) };
   if (version === 5) return { version: 5, message: readClientMessageV5(frame, 6, frame.length) };
-  return { version: 6, message: readClientMessageV6(frame, 6, frame.length) };
+  if (version === 6) return { version: 6, message: readClientMessageV6(frame, 6, frame.length) };
+  return { version: 7, message: readClientMessageV7(frame, 6, frame.length) };
 }
 
 function readHeader(bytes: Uint8Array, start: number, end: number): number {
@@ -2279,8 +2565,10 @@ function readHeader(bytes: Uint8Array, start: number, end: number): number {
       return 5;
     case 6:
       return 6;
+    case 7:
+      return 7;
     default:
-      throw wire.unsupportedVersion("frame.version", start + 5, version, "1, 2, 3, 4, 5, 6");
+      throw wire.unsupportedVersion("frame.version", start + 5, version, "1, 2, 3, 4, 5, 6, 7");
   }
 }
 
@@ -3494,6 +3782,125 @@ function readWorkOutcomeV6Failed(bytes: Uint8Array, start: number, end: number):
   return { type: "Failed", problem, cause, isResultInvalid };
 }
 
+function readClientMessageV7(bytes: Uint8Array, start: number, end: number): ClientMessage {
+  if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
+  const tag = wire.readU8(bytes, start);
+  switch (tag) {
+    case 1:
+      return readCreateSessionV2(bytes, start + 1, end);
+    case 2:
+      return readContinueSessionV3(bytes, start + 1, end);
+    case 3:
+      return readKeepAlive(bytes, start + 1, end);
+    case 4:
+      return readClientRequestV3(bytes, start + 1, end);
+    case 5:
+      return readServerRequestAck(bytes, start + 1, end);
+    case 6:
+      return readCloseSession(bytes, start + 1, end);
+    case 7:
+      return { type: "ConnectionClosed" };
+    case 8:
+      return readQueryV3(bytes, start + 1, end);
+    case 9:
+      return readClientBatchV7(bytes, start + 1, end);
+    case 10:
+      return readRequestTrace(bytes, start + 1, end);
+    case 11:
+      return readWatch(bytes, start + 1, end);
+    case 12:
+      return readWatchCredit(bytes, start + 1, end);
+    case 13:
+      return readUnwatch(bytes, start + 1, end);
+    case 14:
+      return readFinishWorkV6(bytes, start + 1, end);
+    case 15:
+      return readTakeWork(bytes, start + 1, end);
+    case 16:
+      return { type: "GroupWatches" };
+    default:
+      throw wire.unknownDiscriminator("frame.tag", start, tag, "ClientMessage");
+  }
+}
+
+function readClientBatchV7(bytes: Uint8Array, start: number, end: number): ClientBatch {
+  const items = readClientBatchV7Items(bytes, start, end, "Batch.items");
+  return { type: "Batch", items };
+}
+
+function readClientBatchV7Items(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+): ReadonlyArray<ClientMessage> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  const countMax = (end - start - 2) / 5;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<ClientMessage>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      if (end - offset < 4) throw wire.truncatedValue("", offset, end, 4);
+      const itemLength = wire.readU32(bytes, offset);
+      const itemEnd = offset + 4 + itemLength;
+      if (itemEnd > end) throw wire.truncatedValue("", offset, end, itemEnd - offset);
+      const item = readInnerClientMessageV7(bytes, offset + 4, itemEnd, "");
+      items[index] = item;
+      offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
+}
+
+function readInnerClientMessageV7(bytes: Uint8Array, start: number, end: number, path: string): ClientMessage {
+  try {
+    if (end - start < 1) throw wire.truncatedValue(".tag", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    switch (tag) {
+      case 1:
+        return readCreateSessionV2(bytes, start + 1, end);
+      case 2:
+        return readContinueSessionV3(bytes, start + 1, end);
+      case 3:
+        return readKeepAlive(bytes, start + 1, end);
+      case 4:
+        return readClientRequestV3(bytes, start + 1, end);
+      case 5:
+        return readServerRequestAck(bytes, start + 1, end);
+      case 6:
+        return readCloseSession(bytes, start + 1, end);
+      case 7:
+        return { type: "ConnectionClosed" };
+      case 8:
+        return readQueryV3(bytes, start + 1, end);
+      case 10:
+        return readRequestTrace(bytes, start + 1, end);
+      case 11:
+        return readWatch(bytes, start + 1, end);
+      case 12:
+        return readWatchCredit(bytes, start + 1, end);
+      case 13:
+        return readUnwatch(bytes, start + 1, end);
+      case 14:
+        return readFinishWorkV6(bytes, start + 1, end);
+      case 15:
+        return readTakeWork(bytes, start + 1, end);
+      case 16:
+        return { type: "GroupWatches" };
+      default:
+        throw wire.unknownDiscriminator(".tag", start, tag, "ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
 /**
  * The frame of a message, as a version writes it.
  * Throws WireError where the message breaks the schema. The result shares its memory with other results but no
@@ -3523,6 +3930,8 @@ function sizeMaxServerFrame(message: ServerMessage, version: ProtocolVersion): n
       return 6 + sizeMaxServerMessageV5(message);
     case 6:
       return 6 + sizeMaxServerMessageV6(message);
+    case 7:
+      return 6 + sizeMaxServerMessageV7(message);
     default:
       return 6;
   }
@@ -4478,6 +4887,193 @@ function sizeMaxInnerServerMessageV6(message: ServerMessage): number {
   }
 }
 
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxServerMessageV7(message: ServerMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "SessionCreated":
+      return (
+        31 +
+        wire.stringSizeMax(message.sessionId) +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionContinued":
+      return (
+        30 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionRejected":
+      return (
+        22 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        sizeMaxMembers(message.members) +
+        (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionClosed":
+      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+    case "KeepAliveResponse":
+      return 9;
+    case "ClientResponse":
+      return 30 + wire.bytesSize(message.result);
+    case "ServerRequest":
+      return 30 + wire.bytesSize(message.payload);
+    case "RequestError":
+      return 9 + sizeMaxRequestFailureV7(message.reason);
+    case "QueryResponse":
+      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+    case "QueryError":
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV5(message.reason);
+    case "ClusterChanged":
+      return (
+        5 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "Batch":
+      return 1 + sizeMaxServerBatchV7Items(message.items);
+    case "EpochBegan":
+      return 1 + sizeMaxPosition(message.first);
+    case "WatchAnswer":
+      return 17 + wire.bytesSize(message.result);
+    case "WatchError":
+      return 5 + sizeMaxQueryFailureV5(message.reason);
+    case "WorkRequest":
+      return (
+        35 +
+        wire.stringSizeMax(message.capability) +
+        wire.bytesSize(message.payload) +
+        (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+      );
+    case "WatchesCurrent":
+      return 9;
+    case "WatchRefused":
+      return 5 + sizeMaxQueryFailureV5(message.reason);
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxRequestFailureV7(value: RequestFailure): number {
+  if (!wire.isObject(value)) return 0;
+  switch (value.type) {
+    case "ResponseEvicted":
+      return 1;
+    case "NotLeader":
+      return 4 + (value.leaderId === undefined ? 0 : wire.stringSizeMax(value.leaderId));
+    case "InvalidRequest":
+      return 6 + wire.stringSizeMax(value.detail) + (value.refusal === undefined ? 0 : sizeMaxRefusal(value.refusal));
+    case "Overloaded":
+      return 5;
+    case "SessionExpired":
+      return 1;
+    case "KeyReused":
+      return 1;
+    case "KeysFull":
+      return 1;
+    case "Unsupported":
+      return 4 + wire.stringSizeMax(value.detail) + (value.refusal === undefined ? 0 : sizeMaxRefusal(value.refusal));
+    case "AttemptOver":
+      return 1;
+    case "RequestIdUsed":
+      return 1;
+    default:
+      return 0;
+  }
+}
+
+function sizeMaxServerBatchV7Items(value: ReadonlyArray<ServerMessage>): number {
+  if (!wire.isList(value)) return 0;
+  let size = 2 + value.length * 4;
+  for (const item of value) size += sizeMaxInnerServerMessageV7(item);
+  return size;
+}
+
+/** An upper bound on the bytes of a message from its tag on. */
+function sizeMaxInnerServerMessageV7(message: ServerMessage): number {
+  if (!wire.isObject(message)) return 0;
+  switch (message.type) {
+    case "SessionCreated":
+      return (
+        31 +
+        wire.stringSizeMax(message.sessionId) +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionContinued":
+      return (
+        30 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
+        (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "SessionRejected":
+      return (
+        22 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        sizeMaxMembers(message.members) +
+        (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+      );
+    case "SessionClosed":
+      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+    case "KeepAliveResponse":
+      return 9;
+    case "ClientResponse":
+      return 30 + wire.bytesSize(message.result);
+    case "ServerRequest":
+      return 30 + wire.bytesSize(message.payload);
+    case "RequestError":
+      return 9 + sizeMaxRequestFailureV7(message.reason);
+    case "QueryResponse":
+      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+    case "QueryError":
+      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV5(message.reason);
+    case "ClusterChanged":
+      return (
+        5 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+      );
+    case "EpochBegan":
+      return 1 + sizeMaxPosition(message.first);
+    case "WatchAnswer":
+      return 17 + wire.bytesSize(message.result);
+    case "WatchError":
+      return 5 + sizeMaxQueryFailureV5(message.reason);
+    case "WorkRequest":
+      return (
+        35 +
+        wire.stringSizeMax(message.capability) +
+        wire.bytesSize(message.payload) +
+        (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+      );
+    case "WatchesCurrent":
+      return 9;
+    case "WatchRefused":
+      return 5 + sizeMaxQueryFailureV5(message.reason);
+    default:
+      return 0;
+  }
+}
+
 function writeServerFrame(
   target: wire.Target,
   start: number,
@@ -4505,8 +5101,11 @@ function writeServerFrame(
     case 6:
       target.bytes[start + 5] = 6;
       return writeServerMessageV6(target, start + 6, message);
+    case 7:
+      target.bytes[start + 5] = 7;
+      return writeServerMessageV7(target, start + 6, message);
     default:
-      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5, 6");
+      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5, 6, 7");
   }
 }
 
@@ -4740,6 +5339,8 @@ function writeRequestFailureV1(target: wire.Target, start: number, value: Reques
       case "Unsupported":
         throw wire.notInVersion(".type", start, value.type, 1);
       case "AttemptOver":
+        throw wire.notInVersion(".type", start, value.type, 1);
+      case "RequestIdUsed":
         throw wire.notInVersion(".type", start, value.type, 1);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
@@ -5074,6 +5675,8 @@ function writeRequestFailureV2(target: wire.Target, start: number, value: Reques
       case "Unsupported":
         throw wire.notInVersion(".type", start, value.type, 2);
       case "AttemptOver":
+        throw wire.notInVersion(".type", start, value.type, 2);
+      case "RequestIdUsed":
         throw wire.notInVersion(".type", start, value.type, 2);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
@@ -5626,6 +6229,8 @@ function writeRequestFailureV3(target: wire.Target, start: number, value: Reques
       case "AttemptOver":
         target.bytes[start] = 9;
         return start + 1;
+      case "RequestIdUsed":
+        throw wire.notInVersion(".type", start, value.type, 3);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
     }
@@ -6155,6 +6760,8 @@ function writeRequestFailureV4(target: wire.Target, start: number, value: Reques
       case "AttemptOver":
         target.bytes[start] = 9;
         return start + 1;
+      case "RequestIdUsed":
+        throw wire.notInVersion(".type", start, value.type, 4);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
     }
@@ -6656,6 +7263,8 @@ function writeRequestFailureV5(target: wire.Target, start: number, value: Reques
       case "AttemptOver":
         target.bytes[start] = 9;
         return start + 1;
+      case "RequestIdUsed":
+        throw wire.notInVersion(".type", start, value.type, 5);
       default:
         throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
     }
@@ -7172,6 +7781,415 @@ function writeInnerServerMessageV6(target: wire.Target, start: number, message: 
   }
 }
 
+/** Writes a message from its tag on, and returns where it ends. */
+function writeServerMessageV7(target: wire.Target, start: number, message: ServerMessage): number {
+  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
+  switch (message.type) {
+    case "SessionCreated":
+      target.bytes[start] = 1;
+      return writeSessionCreatedV7(target, start + 1, message);
+    case "SessionContinued":
+      target.bytes[start] = 2;
+      return writeSessionContinuedV7(target, start + 1, message);
+    case "SessionRejected":
+      target.bytes[start] = 3;
+      return writeSessionRejectedV3(target, start + 1, message);
+    case "SessionClosed":
+      target.bytes[start] = 4;
+      return writeSessionClosedV2(target, start + 1, message);
+    case "KeepAliveResponse":
+      target.bytes[start] = 5;
+      return writeKeepAliveResponse(target, start + 1, message);
+    case "ClientResponse":
+      target.bytes[start] = 6;
+      return writeClientResponseV3(target, start + 1, message);
+    case "ServerRequest":
+      target.bytes[start] = 7;
+      return writeServerRequestV3(target, start + 1, message);
+    case "RequestError":
+      target.bytes[start] = 8;
+      return writeRequestErrorV7(target, start + 1, message);
+    case "QueryResponse":
+      target.bytes[start] = 9;
+      return writeQueryResponseV3(target, start + 1, message);
+    case "QueryError":
+      target.bytes[start] = 10;
+      return writeQueryErrorV5(target, start + 1, message);
+    case "ClusterChanged":
+      target.bytes[start] = 11;
+      return writeClusterChangedV4(target, start + 1, message);
+    case "Batch":
+      target.bytes[start] = 12;
+      return writeServerBatchV7(target, start + 1, message);
+    case "EpochBegan":
+      target.bytes[start] = 13;
+      return writeEpochBegan(target, start + 1, message);
+    case "WatchAnswer":
+      target.bytes[start] = 14;
+      return writeWatchAnswer(target, start + 1, message);
+    case "WatchError":
+      target.bytes[start] = 15;
+      return writeWatchErrorV5(target, start + 1, message);
+    case "WorkRequest":
+      target.bytes[start] = 16;
+      return writeWorkRequestV4(target, start + 1, message);
+    case "WatchesCurrent":
+      target.bytes[start] = 17;
+      return writeWatchesCurrent(target, start + 1, message);
+    case "WatchRefused":
+      target.bytes[start] = 18;
+      return writeWatchRefusedV5(target, start + 1, message);
+    default:
+      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
+  }
+}
+
+function writeSessionCreatedV7(target: wire.Target, start: number, message: SessionCreated): number {
+  const sessionId = message.sessionId;
+  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
+  const sessionIdLength = sessionIdEnd - (start + 1);
+  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
+  if (sessionIdLength < 1) {
+    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
+  }
+  target.bytes[start] = sessionIdLength;
+  const nonce = message.nonce;
+  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, sessionIdEnd + 8, sessionTimeout, "SessionCreated.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  const history = message.history;
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
+  let historyEnd = serverTimeEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionCreated.history");
+    historyEnd = historyEndField;
+  }
+  const identity = message.identity;
+  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
+  let identityEnd = historyEnd + 1;
+  if (identity !== undefined) {
+    const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionCreated.identity");
+    identityEnd = identityEndField;
+  }
+  const schema = message.schema;
+  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
+  let schemaEnd = identityEnd + 1;
+  if (schema !== undefined) {
+    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionCreated.schema");
+    schemaEnd = schemaEndField;
+  }
+  const hasEndHandler = message.hasEndHandler;
+  target.bytes[schemaEnd] = hasEndHandler === undefined ? 0 : 1;
+  let hasEndHandlerEnd = schemaEnd + 1;
+  if (hasEndHandler !== undefined) {
+    wire.writeBool(target, schemaEnd + 1, hasEndHandler, "SessionCreated.hasEndHandler");
+    hasEndHandlerEnd = schemaEnd + 2;
+  }
+  return hasEndHandlerEnd;
+}
+
+function writeSessionContinuedV7(target: wire.Target, start: number, message: SessionContinued): number {
+  const nonce = message.nonce;
+  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, start + 8, sessionTimeout, "SessionContinued.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  const history = message.history;
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
+  let historyEnd = serverTimeEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionContinued.history");
+    historyEnd = historyEndField;
+  }
+  const identity = message.identity;
+  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
+  let identityEnd = historyEnd + 1;
+  if (identity !== undefined) {
+    const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionContinued.identity");
+    identityEnd = identityEndField;
+  }
+  const schema = message.schema;
+  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
+  let schemaEnd = identityEnd + 1;
+  if (schema !== undefined) {
+    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionContinued.schema");
+    schemaEnd = schemaEndField;
+  }
+  const hasEndHandler = message.hasEndHandler;
+  target.bytes[schemaEnd] = hasEndHandler === undefined ? 0 : 1;
+  let hasEndHandlerEnd = schemaEnd + 1;
+  if (hasEndHandler !== undefined) {
+    wire.writeBool(target, schemaEnd + 1, hasEndHandler, "SessionContinued.hasEndHandler");
+    hasEndHandlerEnd = schemaEnd + 2;
+  }
+  return hasEndHandlerEnd;
+}
+
+function writeRequestErrorV7(target: wire.Target, start: number, message: RequestError): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "RequestError.requestId");
+  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
+  const reason = message.reason;
+  const reasonEnd = writeRequestFailureV7(target, start + 8, reason, "RequestError.reason");
+  return reasonEnd;
+}
+
+function writeRequestFailureV7(target: wire.Target, start: number, value: RequestFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
+  try {
+    switch (value.type) {
+      case "ResponseEvicted":
+        target.bytes[start] = 1;
+        return start + 1;
+      case "NotLeader":
+        target.bytes[start] = 2;
+        return writeRequestFailureV7NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        target.bytes[start] = 3;
+        return writeRequestFailureV7InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        target.bytes[start] = 4;
+        return writeRequestFailureV7Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        target.bytes[start] = 5;
+        return start + 1;
+      case "KeyReused":
+        target.bytes[start] = 6;
+        return start + 1;
+      case "KeysFull":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Unsupported":
+        target.bytes[start] = 8;
+        return writeRequestFailureV7Unsupported(target, start + 1, value);
+      case "AttemptOver":
+        target.bytes[start] = 9;
+        return start + 1;
+      case "RequestIdUsed":
+        target.bytes[start] = 10;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeRequestFailureV7NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    target.view.setUint16(start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeRequestFailureV7InvalidRequest(
+  target: wire.Target,
+  start: number,
+  value: RequestFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  const cause = value.cause;
+  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
+  let causeEnd = detailEnd + 1;
+  if (cause !== undefined) {
+    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  const refusal = value.refusal;
+  target.bytes[causeEnd] = refusal === undefined ? 0 : 1;
+  let refusalEnd = causeEnd + 1;
+  if (refusal !== undefined) {
+    const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
+    refusalEnd = refusalEndField;
+  }
+  return refusalEnd;
+}
+
+function writeRequestFailureV7Overloaded(
+  target: wire.Target,
+  start: number,
+  value: RequestFailureOverloaded,
+): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
+function writeRequestFailureV7Unsupported(
+  target: wire.Target,
+  start: number,
+  value: RequestFailureUnsupported,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  const refusal = value.refusal;
+  target.bytes[detailEnd] = refusal === undefined ? 0 : 1;
+  let refusalEnd = detailEnd + 1;
+  if (refusal !== undefined) {
+    const refusalEndField = writeRefusal(target, detailEnd + 1, refusal, ".refusal");
+    refusalEnd = refusalEndField;
+  }
+  return refusalEnd;
+}
+
+function writeServerBatchV7(target: wire.Target, start: number, message: ServerBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeServerBatchV7Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeServerBatchV7Items(
+  target: wire.Target,
+  start: number,
+  value: ReadonlyArray<ServerMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ServerMessage;
+      const elementEnd = writeInnerServerMessageV7(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerServerMessageV7(target: wire.Target, start: number, message: ServerMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
+    switch (message.type) {
+      case "SessionCreated":
+        target.bytes[start] = 1;
+        return writeSessionCreatedV7(target, start + 1, message);
+      case "SessionContinued":
+        target.bytes[start] = 2;
+        return writeSessionContinuedV7(target, start + 1, message);
+      case "SessionRejected":
+        target.bytes[start] = 3;
+        return writeSessionRejectedV3(target, start + 1, message);
+      case "SessionClosed":
+        target.bytes[start] = 4;
+        return writeSessionClosedV2(target, start + 1, message);
+      case "KeepAliveResponse":
+        target.bytes[start] = 5;
+        return writeKeepAliveResponse(target, start + 1, message);
+      case "ClientResponse":
+        target.bytes[start] = 6;
+        return writeClientResponseV3(target, start + 1, message);
+      case "ServerRequest":
+        target.bytes[start] = 7;
+        return writeServerRequestV3(target, start + 1, message);
+      case "RequestError":
+        target.bytes[start] = 8;
+        return writeRequestErrorV7(target, start + 1, message);
+      case "QueryResponse":
+        target.bytes[start] = 9;
+        return writeQueryResponseV3(target, start + 1, message);
+      case "QueryError":
+        target.bytes[start] = 10;
+        return writeQueryErrorV5(target, start + 1, message);
+      case "ClusterChanged":
+        target.bytes[start] = 11;
+        return writeClusterChangedV4(target, start + 1, message);
+      case "EpochBegan":
+        target.bytes[start] = 13;
+        return writeEpochBegan(target, start + 1, message);
+      case "WatchAnswer":
+        target.bytes[start] = 14;
+        return writeWatchAnswer(target, start + 1, message);
+      case "WatchError":
+        target.bytes[start] = 15;
+        return writeWatchErrorV5(target, start + 1, message);
+      case "WorkRequest":
+        target.bytes[start] = 16;
+        return writeWorkRequestV4(target, start + 1, message);
+      case "WatchesCurrent":
+        target.bytes[start] = 17;
+        return writeWatchesCurrent(target, start + 1, message);
+      case "WatchRefused":
+        target.bytes[start] = 18;
+        return writeWatchRefusedV5(target, start + 1, message);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
 /**
  * Writes the frame of a message, as a version writes it, into `target` from `offset` on, and returns where it
  * ends.
@@ -7221,7 +8239,8 @@ export function decodeServerMessage(frame: Uint8Array): DecodedServerMessage {
   if (version === 3) return { version: 3, message: readServerMessageV3(frame, 6, frame.length) };
   if (version === 4) return { version: 4, message: readServerMessageV4(frame, 6, frame.length) };
   if (version === 5) return { version: 5, message: readServerMessageV5(frame, 6, frame.length) };
-  return { version: 6, message: readServerMessageV6(frame, 6, frame.length) };
+  if (version === 6) return { version: 6, message: readServerMessageV6(frame, 6, frame.length) };
+  return { version: 7, message: readServerMessageV7(frame, 6, frame.length) };
 }
 
 function readServerMessageV1(bytes: Uint8Array, start: number, end: number): ServerMessage {
@@ -7261,14 +8280,14 @@ function readSessionCreatedV1(bytes: Uint8Array, start: number, end: number): Se
   const sessionId = wire.readString(bytes, start + 1, sessionIdEnd, "SessionCreated.sessionId", start);
   const nonce = wire.readI64(bytes, sessionIdEnd);
   if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
-  return { type: "SessionCreated", sessionId, nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined, history: undefined, identity: undefined, schema: undefined };
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined, history: undefined, identity: undefined, schema: undefined, hasEndHandler: undefined };
 }
 
 function readSessionContinuedV1(bytes: Uint8Array, start: number, end: number): SessionContinued {
   if (end - start < 8) throw wire.truncatedValue("SessionContinued.nonce", start, end, 8);
   const nonce = wire.readI64(bytes, start);
   if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
-  return { type: "SessionContinued", nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined, history: undefined, identity: undefined, schema: undefined };
+  return { type: "SessionContinued", nonce, sessionTimeout: 0, members: [], leaderId: undefined, serverTime: undefined, history: undefined, identity: undefined, schema: undefined, hasEndHandler: undefined };
 }
 
 function readSessionRejectedV1(bytes: Uint8Array, start: number, end: number): SessionRejected {
@@ -7489,7 +8508,7 @@ function readSessionCreatedV2(bytes: Uint8Array, start: number, end: number): Se
     if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd + 1, end, 8);
     serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionCreated.serverTime");
   }
-  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history: undefined, identity: undefined, schema: undefined };
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history: undefined, identity: undefined, schema: undefined, hasEndHandler: undefined };
 }
 
 function readMembers(bytes: Uint8Array, start: number, end: number, path: string): Members {
@@ -7563,7 +8582,7 @@ function readSessionContinuedV2(bytes: Uint8Array, start: number, end: number): 
     if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd + 1, end, 8);
     serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionContinued.serverTime");
   }
-  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history: undefined, identity: undefined, schema: undefined };
+  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history: undefined, identity: undefined, schema: undefined, hasEndHandler: undefined };
 }
 
 function readSessionRejectedV2(bytes: Uint8Array, start: number, end: number): SessionRejected {
@@ -8029,7 +9048,7 @@ function readSessionCreatedV3(bytes: Uint8Array, start: number, end: number): Se
   if (historyFlag) {
     history = readHistory(bytes, serverTimeEnd + 1, end, "SessionCreated.history");
   }
-  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history, identity: undefined, schema: undefined };
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history, identity: undefined, schema: undefined, hasEndHandler: undefined };
 }
 
 function readHistory(bytes: Uint8Array, start: number, end: number, path: string): History {
@@ -8105,7 +9124,7 @@ function readSessionContinuedV3(bytes: Uint8Array, start: number, end: number): 
   if (historyFlag) {
     history = readHistory(bytes, serverTimeEnd + 1, end, "SessionContinued.history");
   }
-  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history, identity: undefined, schema: undefined };
+  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history, identity: undefined, schema: undefined, hasEndHandler: undefined };
 }
 
 function readSessionRejectedV3(bytes: Uint8Array, start: number, end: number): SessionRejected {
@@ -8608,7 +9627,7 @@ function readSessionCreatedV4(bytes: Uint8Array, start: number, end: number): Se
   if (schemaFlag) {
     schema = readServiceSchema(bytes, identityEnd + 1, end, "SessionCreated.schema");
   }
-  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history, identity, schema };
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history, identity, schema, hasEndHandler: undefined };
 }
 
 function readIdentity(bytes: Uint8Array, start: number, end: number, path: string): Identity {
@@ -8738,7 +9757,7 @@ function readSessionContinuedV4(bytes: Uint8Array, start: number, end: number): 
   if (schemaFlag) {
     schema = readServiceSchema(bytes, identityEnd + 1, end, "SessionContinued.schema");
   }
-  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history, identity, schema };
+  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history, identity, schema, hasEndHandler: undefined };
 }
 
 function readRequestErrorV4(bytes: Uint8Array, start: number, end: number): RequestError {
@@ -9794,6 +10813,431 @@ function readInnerServerMessageV6(bytes: Uint8Array, start: number, end: number,
         return readServerRequestV3(bytes, start + 1, end);
       case 8:
         return readRequestErrorV5(bytes, start + 1, end);
+      case 9:
+        return readQueryResponseV3(bytes, start + 1, end);
+      case 10:
+        return readQueryErrorV5(bytes, start + 1, end);
+      case 11:
+        return readClusterChangedV4(bytes, start + 1, end);
+      case 13:
+        return readEpochBegan(bytes, start + 1, end);
+      case 14:
+        return readWatchAnswer(bytes, start + 1, end);
+      case 15:
+        return readWatchErrorV5(bytes, start + 1, end);
+      case 16:
+        return readWorkRequestV4(bytes, start + 1, end);
+      case 17:
+        return readWatchesCurrent(bytes, start + 1, end);
+      case 18:
+        return readWatchRefusedV5(bytes, start + 1, end);
+      default:
+        throw wire.unknownDiscriminator(".tag", start, tag, "ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readServerMessageV7(bytes: Uint8Array, start: number, end: number): ServerMessage {
+  if (end - start < 1) throw wire.truncatedValue("frame.tag", start, end, 1);
+  const tag = wire.readU8(bytes, start);
+  switch (tag) {
+    case 1:
+      return readSessionCreatedV7(bytes, start + 1, end);
+    case 2:
+      return readSessionContinuedV7(bytes, start + 1, end);
+    case 3:
+      return readSessionRejectedV3(bytes, start + 1, end);
+    case 4:
+      return readSessionClosedV2(bytes, start + 1, end);
+    case 5:
+      return readKeepAliveResponse(bytes, start + 1, end);
+    case 6:
+      return readClientResponseV3(bytes, start + 1, end);
+    case 7:
+      return readServerRequestV3(bytes, start + 1, end);
+    case 8:
+      return readRequestErrorV7(bytes, start + 1, end);
+    case 9:
+      return readQueryResponseV3(bytes, start + 1, end);
+    case 10:
+      return readQueryErrorV5(bytes, start + 1, end);
+    case 11:
+      return readClusterChangedV4(bytes, start + 1, end);
+    case 12:
+      return readServerBatchV7(bytes, start + 1, end);
+    case 13:
+      return readEpochBegan(bytes, start + 1, end);
+    case 14:
+      return readWatchAnswer(bytes, start + 1, end);
+    case 15:
+      return readWatchErrorV5(bytes, start + 1, end);
+    case 16:
+      return readWorkRequestV4(bytes, start + 1, end);
+    case 17:
+      return readWatchesCurrent(bytes, start + 1, end);
+    case 18:
+      return readWatchRefusedV5(bytes, start + 1, end);
+    default:
+      throw wire.unknownDiscriminator("frame.tag", start, tag, "ServerMessage");
+  }
+}
+
+function readSessionCreatedV7(bytes: Uint8Array, start: number, end: number): SessionCreated {
+  if (end - start < 1) throw wire.truncatedValue("SessionCreated.sessionId", start, end, 1);
+  const sessionIdLength = wire.readU8(bytes, start);
+  const sessionIdEnd = start + 1 + sessionIdLength;
+  if (end - sessionIdEnd < 12) {
+    throw wire.truncated("SessionCreated", start, end, { sessionId: sessionIdEnd - start, nonce: 8, sessionTimeout: 4 });
+  }
+  const sessionId = wire.readString(bytes, start + 1, sessionIdEnd, "SessionCreated.sessionId", start);
+  const nonce = wire.readI64(bytes, sessionIdEnd);
+  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const sessionTimeout = wire.readU32(bytes, sessionIdEnd + 8);
+  const members = readMembers(bytes, sessionIdEnd + 12, end, "SessionCreated.members");
+  const membersEnd = readEnd;
+  if (end - membersEnd < 1) throw wire.truncatedValue("SessionCreated.leaderId", membersEnd, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, membersEnd, "SessionCreated.leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderIdFlag) {
+    if (end - membersEnd - 1 < 2) throw wire.truncatedValue("SessionCreated.leaderId", membersEnd + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, membersEnd + 1);
+    const leaderIdValueEnd = membersEnd + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("SessionCreated.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
+    }
+    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "SessionCreated.leaderId", membersEnd + 1);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd, end, 1);
+  const serverTimeFlag = wire.readBool(bytes, leaderIdEnd, "SessionCreated.serverTime");
+  let serverTime: Timestamp | undefined;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTimeFlag) {
+    if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionCreated.serverTime", leaderIdEnd + 1, end, 8);
+    serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionCreated.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  if (end - serverTimeEnd < 1) throw wire.truncatedValue("SessionCreated.history", serverTimeEnd, end, 1);
+  const historyFlag = wire.readBool(bytes, serverTimeEnd, "SessionCreated.history");
+  let history: History | undefined;
+  let historyEnd = serverTimeEnd + 1;
+  if (historyFlag) {
+    history = readHistory(bytes, serverTimeEnd + 1, end, "SessionCreated.history");
+    const historyValueEnd = readEnd;
+    historyEnd = historyValueEnd;
+  }
+  if (end - historyEnd < 1) throw wire.truncatedValue("SessionCreated.identity", historyEnd, end, 1);
+  const identityFlag = wire.readBool(bytes, historyEnd, "SessionCreated.identity");
+  let identity: Identity | undefined;
+  let identityEnd = historyEnd + 1;
+  if (identityFlag) {
+    identity = readIdentity(bytes, historyEnd + 1, end, "SessionCreated.identity");
+    const identityValueEnd = readEnd;
+    identityEnd = identityValueEnd;
+  }
+  if (end - identityEnd < 1) throw wire.truncatedValue("SessionCreated.schema", identityEnd, end, 1);
+  const schemaFlag = wire.readBool(bytes, identityEnd, "SessionCreated.schema");
+  let schema: ServiceSchema | undefined;
+  let schemaEnd = identityEnd + 1;
+  if (schemaFlag) {
+    schema = readServiceSchema(bytes, identityEnd + 1, end, "SessionCreated.schema");
+    const schemaValueEnd = readEnd;
+    schemaEnd = schemaValueEnd;
+  }
+  if (end - schemaEnd < 1) throw wire.truncatedValue("SessionCreated.hasEndHandler", schemaEnd, end, 1);
+  const hasEndHandlerFlag = wire.readBool(bytes, schemaEnd, "SessionCreated.hasEndHandler");
+  let hasEndHandler: boolean | undefined;
+  if (hasEndHandlerFlag) {
+    if (end - schemaEnd - 1 < 1) throw wire.truncatedValue("SessionCreated.hasEndHandler", schemaEnd + 1, end, 1);
+    hasEndHandler = wire.readBool(bytes, schemaEnd + 1, "SessionCreated.hasEndHandler");
+  }
+  return { type: "SessionCreated", sessionId, nonce, sessionTimeout, members, leaderId, serverTime, history, identity, schema, hasEndHandler };
+}
+
+function readSessionContinuedV7(bytes: Uint8Array, start: number, end: number): SessionContinued {
+  if (end - start < 12) throw wire.truncated("SessionContinued", start, end, { nonce: 8, sessionTimeout: 4 });
+  const nonce = wire.readI64(bytes, start);
+  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
+  const sessionTimeout = wire.readU32(bytes, start + 8);
+  const members = readMembers(bytes, start + 12, end, "SessionContinued.members");
+  const membersEnd = readEnd;
+  if (end - membersEnd < 1) throw wire.truncatedValue("SessionContinued.leaderId", membersEnd, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, membersEnd, "SessionContinued.leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderIdFlag) {
+    if (end - membersEnd - 1 < 2) throw wire.truncatedValue("SessionContinued.leaderId", membersEnd + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, membersEnd + 1);
+    const leaderIdValueEnd = membersEnd + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) {
+      throw wire.truncatedValue("SessionContinued.leaderId", membersEnd + 1, end, leaderIdValueEnd - membersEnd - 1);
+    }
+    leaderId = wire.readString(bytes, membersEnd + 3, leaderIdValueEnd, "SessionContinued.leaderId", membersEnd + 1);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  if (end - leaderIdEnd < 1) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd, end, 1);
+  const serverTimeFlag = wire.readBool(bytes, leaderIdEnd, "SessionContinued.serverTime");
+  let serverTime: Timestamp | undefined;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTimeFlag) {
+    if (end - leaderIdEnd - 1 < 8) throw wire.truncatedValue("SessionContinued.serverTime", leaderIdEnd + 1, end, 8);
+    serverTime = wire.readI53(bytes, leaderIdEnd + 1, "SessionContinued.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  if (end - serverTimeEnd < 1) throw wire.truncatedValue("SessionContinued.history", serverTimeEnd, end, 1);
+  const historyFlag = wire.readBool(bytes, serverTimeEnd, "SessionContinued.history");
+  let history: History | undefined;
+  let historyEnd = serverTimeEnd + 1;
+  if (historyFlag) {
+    history = readHistory(bytes, serverTimeEnd + 1, end, "SessionContinued.history");
+    const historyValueEnd = readEnd;
+    historyEnd = historyValueEnd;
+  }
+  if (end - historyEnd < 1) throw wire.truncatedValue("SessionContinued.identity", historyEnd, end, 1);
+  const identityFlag = wire.readBool(bytes, historyEnd, "SessionContinued.identity");
+  let identity: Identity | undefined;
+  let identityEnd = historyEnd + 1;
+  if (identityFlag) {
+    identity = readIdentity(bytes, historyEnd + 1, end, "SessionContinued.identity");
+    const identityValueEnd = readEnd;
+    identityEnd = identityValueEnd;
+  }
+  if (end - identityEnd < 1) throw wire.truncatedValue("SessionContinued.schema", identityEnd, end, 1);
+  const schemaFlag = wire.readBool(bytes, identityEnd, "SessionContinued.schema");
+  let schema: ServiceSchema | undefined;
+  let schemaEnd = identityEnd + 1;
+  if (schemaFlag) {
+    schema = readServiceSchema(bytes, identityEnd + 1, end, "SessionContinued.schema");
+    const schemaValueEnd = readEnd;
+    schemaEnd = schemaValueEnd;
+  }
+  if (end - schemaEnd < 1) throw wire.truncatedValue("SessionContinued.hasEndHandler", schemaEnd, end, 1);
+  const hasEndHandlerFlag = wire.readBool(bytes, schemaEnd, "SessionContinued.hasEndHandler");
+  let hasEndHandler: boolean | undefined;
+  if (hasEndHandlerFlag) {
+    if (end - schemaEnd - 1 < 1) throw wire.truncatedValue("SessionContinued.hasEndHandler", schemaEnd + 1, end, 1);
+    hasEndHandler = wire.readBool(bytes, schemaEnd + 1, "SessionContinued.hasEndHandler");
+  }
+  return { type: "SessionContinued", nonce, sessionTimeout, members, leaderId, serverTime, history, identity, schema, hasEndHandler };
+}
+
+function readRequestErrorV7(bytes: Uint8Array, start: number, end: number): RequestError {
+  if (end - start < 8) throw wire.truncatedValue("RequestError.requestId", start, end, 8);
+  const requestId = wire.readI53(bytes, start, "RequestError.requestId");
+  const reason = readRequestFailureV7(bytes, start + 8, end, "RequestError.reason");
+  return { type: "RequestError", requestId, reason };
+}
+
+function readRequestFailureV7(bytes: Uint8Array, start: number, end: number, path: string): RequestFailure {
+  try {
+    if (end - start < 1) throw wire.truncatedValue("", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    let value: RequestFailure;
+    let valueEnd: number;
+    switch (tag) {
+      case 1: {
+        value = { type: "ResponseEvicted" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 2: {
+        const found = readRequestFailureV7NotLeader(bytes, start + 1, end);
+        const foundEnd = readEnd;
+        value = found;
+        valueEnd = foundEnd;
+        break;
+      }
+      case 3: {
+        const foundField = readRequestFailureV7InvalidRequest(bytes, start + 1, end);
+        const foundEndField = readEnd;
+        value = foundField;
+        valueEnd = foundEndField;
+        break;
+      }
+      case 4: {
+        const foundField3 = readRequestFailureV7Overloaded(bytes, start + 1, end);
+        const foundEndField3 = readEnd;
+        value = foundField3;
+        valueEnd = foundEndField3;
+        break;
+      }
+      case 5: {
+        value = { type: "SessionExpired" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 6: {
+        value = { type: "KeyReused" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 7: {
+        value = { type: "KeysFull" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 8: {
+        const foundField4 = readRequestFailureV7Unsupported(bytes, start + 1, end);
+        const foundEndField4 = readEnd;
+        value = foundField4;
+        valueEnd = foundEndField4;
+        break;
+      }
+      case 9: {
+        value = { type: "AttemptOver" };
+        valueEnd = start + 1;
+        break;
+      }
+      case 10: {
+        value = { type: "RequestIdUsed" };
+        valueEnd = start + 1;
+        break;
+      }
+      default:
+        throw wire.unknownDiscriminator("", start, tag, "RequestFailure");
+    }
+    readEnd = valueEnd;
+    return value;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function readRequestFailureV7NotLeader(bytes: Uint8Array, start: number, end: number): RequestFailureNotLeader {
+  if (end - start < 1) throw wire.truncatedValue(".leaderId", start, end, 1);
+  const leaderIdFlag = wire.readBool(bytes, start, ".leaderId");
+  let leaderId: MemberId | undefined;
+  let leaderIdEnd = start + 1;
+  if (leaderIdFlag) {
+    if (end - start - 1 < 2) throw wire.truncatedValue(".leaderId", start + 1, end, 2);
+    const leaderIdValueLength = wire.readU16(bytes, start + 1);
+    const leaderIdValueEnd = start + 3 + leaderIdValueLength;
+    if (leaderIdValueEnd > end) throw wire.truncatedValue(".leaderId", start + 1, end, leaderIdValueEnd - start - 1);
+    leaderId = wire.readString(bytes, start + 3, leaderIdValueEnd, ".leaderId", start + 1);
+    leaderIdEnd = leaderIdValueEnd;
+  }
+  readEnd = leaderIdEnd;
+  return { type: "NotLeader", leaderId };
+}
+
+function readRequestFailureV7InvalidRequest(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): RequestFailureInvalidRequest {
+  if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
+  const detailLength = wire.readU16(bytes, start);
+  const detailEnd = start + 2 + detailLength;
+  if (end - detailEnd < 1) throw wire.truncated("", start, end, { detail: detailEnd - start, cause: 1 });
+  const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  const causeFlag = wire.readBool(bytes, detailEnd, ".cause");
+  let cause: RefusalCause | undefined;
+  let causeEnd = detailEnd + 1;
+  if (causeFlag) {
+    if (end - detailEnd - 1 < 1) throw wire.truncatedValue(".cause", detailEnd + 1, end, 1);
+    const causeValueNumber = wire.readU8(bytes, detailEnd + 1);
+    cause = readRefusalCause(causeValueNumber, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  if (end - causeEnd < 1) throw wire.truncatedValue(".refusal", causeEnd, end, 1);
+  const refusalFlag = wire.readBool(bytes, causeEnd, ".refusal");
+  let refusal: Refusal | undefined;
+  let refusalEnd = causeEnd + 1;
+  if (refusalFlag) {
+    refusal = readRefusal(bytes, causeEnd + 1, end, ".refusal");
+    const refusalValueEnd = readEnd;
+    refusalEnd = refusalValueEnd;
+  }
+  readEnd = refusalEnd;
+  return { type: "InvalidRequest", detail, cause, refusal };
+}
+
+function readRequestFailureV7Overloaded(bytes: Uint8Array, start: number, end: number): RequestFailureOverloaded {
+  if (end - start < 4) throw wire.truncatedValue(".retryAfter", start, end, 4);
+  const retryAfter = wire.readU32(bytes, start);
+  readEnd = start + 4;
+  return { type: "Overloaded", retryAfter };
+}
+
+function readRequestFailureV7Unsupported(bytes: Uint8Array, start: number, end: number): RequestFailureUnsupported {
+  if (end - start < 2) throw wire.truncatedValue(".detail", start, end, 2);
+  const detailLength = wire.readU16(bytes, start);
+  const detailEnd = start + 2 + detailLength;
+  if (end - detailEnd < 1) throw wire.truncated("", start, end, { detail: detailEnd - start, refusal: 1 });
+  const detail = wire.readString(bytes, start + 2, detailEnd, ".detail", start);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  const refusalFlag = wire.readBool(bytes, detailEnd, ".refusal");
+  let refusal: Refusal | undefined;
+  let refusalEnd = detailEnd + 1;
+  if (refusalFlag) {
+    refusal = readRefusal(bytes, detailEnd + 1, end, ".refusal");
+    const refusalValueEnd = readEnd;
+    refusalEnd = refusalValueEnd;
+  }
+  readEnd = refusalEnd;
+  return { type: "Unsupported", detail, refusal };
+}
+
+function readServerBatchV7(bytes: Uint8Array, start: number, end: number): ServerBatch {
+  const items = readServerBatchV7Items(bytes, start, end, "Batch.items");
+  return { type: "Batch", items };
+}
+
+function readServerBatchV7Items(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  path: string,
+): ReadonlyArray<ServerMessage> {
+  if (end - start < 2) throw wire.truncatedValue(path, start, end, 2);
+  const count = wire.readU16(bytes, start);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  const countMax = (end - start - 2) / 5;
+  if (count > countMax) throw wire.truncatedEntries(path, start, count, countMax);
+  const items = new Array<ServerMessage>(Math.min(count, 1024));
+  let offset = start + 2;
+  for (let index = 0; index < count; index++) {
+    try {
+      if (end - offset < 4) throw wire.truncatedValue("", offset, end, 4);
+      const itemLength = wire.readU32(bytes, offset);
+      const itemEnd = offset + 4 + itemLength;
+      if (itemEnd > end) throw wire.truncatedValue("", offset, end, itemEnd - offset);
+      const item = readInnerServerMessageV7(bytes, offset + 4, itemEnd, "");
+      items[index] = item;
+      offset = itemEnd;
+    } catch (error) {
+      throw wire.within(error, `${path}[${index}]`);
+    }
+  }
+  readEnd = offset;
+  return items;
+}
+
+function readInnerServerMessageV7(bytes: Uint8Array, start: number, end: number, path: string): ServerMessage {
+  try {
+    if (end - start < 1) throw wire.truncatedValue(".tag", start, end, 1);
+    const tag = wire.readU8(bytes, start);
+    switch (tag) {
+      case 1:
+        return readSessionCreatedV7(bytes, start + 1, end);
+      case 2:
+        return readSessionContinuedV7(bytes, start + 1, end);
+      case 3:
+        return readSessionRejectedV3(bytes, start + 1, end);
+      case 4:
+        return readSessionClosedV2(bytes, start + 1, end);
+      case 5:
+        return readKeepAliveResponse(bytes, start + 1, end);
+      case 6:
+        return readClientResponseV3(bytes, start + 1, end);
+      case 7:
+        return readServerRequestV3(bytes, start + 1, end);
+      case 8:
+        return readRequestErrorV7(bytes, start + 1, end);
       case 9:
         return readQueryResponseV3(bytes, start + 1, end);
       case 10:

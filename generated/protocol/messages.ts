@@ -440,7 +440,8 @@ export type RequestFailure =
   | RequestFailureKeyReused
   | RequestFailureKeysFull
   | RequestFailureUnsupported
-  | RequestFailureAttemptOver;
+  | RequestFailureAttemptOver
+  | RequestFailureRequestIdUsed;
 
 /**
  * The answer is no longer kept (see lowestPendingRequestId).
@@ -531,6 +532,15 @@ export interface RequestFailureUnsupported {
  */
 export interface RequestFailureAttemptOver {
   readonly type: "AttemptOver";
+}
+
+/**
+ * Another command has this id, or the session is past it (see lowestPendingRequestId). So another process has
+ * used the session. This copy of the command changed nothing, but an earlier copy may have been applied.
+ * Wire: tag 10 (0xa), since version 7.
+ */
+export interface RequestFailureRequestIdUsed {
+  readonly type: "RequestIdUsed";
 }
 
 /**
@@ -862,6 +872,11 @@ export interface SessionCreated {
    * Wire: since version 4.
    */
   readonly schema?: ServiceSchema | undefined;
+  /**
+   * True if the state machine acts on the end of a session, for example by releasing its locks.
+   * Wire: bool, since version 7.
+   */
+  readonly hasEndHandler?: boolean | undefined;
 }
 
 /**
@@ -903,6 +918,11 @@ export interface SessionContinued {
    * Wire: since version 4.
    */
   readonly schema?: ServiceSchema | undefined;
+  /**
+   * True if the state machine acts on the end of a session, for example by releasing its locks.
+   * Wire: bool, since version 7.
+   */
+  readonly hasEndHandler?: boolean | undefined;
 }
 
 /**

@@ -56,8 +56,9 @@ export interface ConnectOptions<Codec extends ClientCodec = BytesCodec> extends 
   /**
    * Whether the client begins a new session when the cluster has ended its session, or the one of `session`. Commands
    * that the old session may have applied fail with `ERR_SESSION_EXPIRED`, unless they have an `idempotencyKey`. All
-   * other calls and the watches continue in the new session, which has another `sessionId`. Default: false, and the
-   * client ends with its session.
+   * other calls and the watches continue in the new session, which has another `sessionId`. If the service has a
+   * handler `sessionEnded` and has answered a command of the old session, all waiting commands fail, or else the next one,
+   * because locks may be gone. Default: false, and the client ends with its session.
    */
   readonly renewSession?: boolean | undefined;
   /**

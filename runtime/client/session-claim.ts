@@ -4,8 +4,8 @@ import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 /**
  * One client's claim to a saved session, among the clients of this process or page.
  *
- * A program may give the same token to a second client. That client would use the same request ids, and get the answers
- * to the first one's commands. So the process remembers how far each session's ids are reserved, and which client has
+ * A program may give the same token to a second client. That client would use the same request ids, and its commands
+ * would be refused. So the process remembers how far each session's ids are reserved, and which client has
  * the session: the one that connected last.
  */
 export class SessionClaim {

@@ -34,7 +34,9 @@ export const serverMetrics = {
     kind: "counter",
     unit: "{session}",
     description: "Sessions that ended, by the reason in the log. Expired: the client was not heard from in time.",
-    attributes: { reason: ["ClientShutdown", "Expired", "CommandRefused", "QueryRefused", "WindowExceeded"] },
+    attributes: {
+      reason: ["ClientShutdown", "Expired", "CommandRefused", "QueryRefused", "WindowExceeded", "TooManyUnread"],
+    },
   },
   "hawser.server.handshakes.rejected": {
     kind: "counter",

@@ -1,8 +1,14 @@
-import { type Client, type ConnectOptions, connect } from "hawser/client";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { type BytesCodec, type ConnectOptions, connect } from "hawser/client";
 import { createMemoryTransport } from "hawser/transport/memory";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { Client } from "../../runtime/client/client.ts";
+import { checkConnectOptions } from "../../runtime/client/options.ts";
+import type { StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
+import { gatewayClient, manyCallersCapability } from "../../runtime/protocol/shared/negotiation.ts";
 import { Notebook } from "../support/notebook.ts";
 import { until } from "../support/until.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { open, StatusLog, serve, submit } from "./scenarios/stage.ts";
 
 /** What happens at the end of a session, and when it passes from one client to another. */
@@ -166,6 +172,27 @@ describe("renewSession", () => {
   });
 });
 
+test.each(["close", "drain"] as const)("%s waits for a running save, so that the token can be deleted", async (end) => {
+  const { open } = await service();
+  useLimits({ requestIdsReserved: 10 });
+  const events: string[] = [];
+  let finishSave: (() => void) | undefined;
+  const client = await open({
+    async saveSession() {
+      if (events.length > 0) await new Promise<void>((resolve) => (finishSave = resolve));
+      events.push("saved");
+    },
+  });
+  while (finishSave === undefined) await submit(client, "add one");
+  const deleted = client[end]().then(() => events.push("deleted"));
+  await until(() => client.connectionState === "over");
+  // The memory transport closes a connection within this time, so only the save is left.
+  for (let turn = 0; turn < 10; turn++) await nextTurn();
+  finishSave();
+  await deleted;
+  expect(events).toEqual(["saved", "saved", "deleted"]);
+});
+
 describe("a token that is used twice in one process", () => {
   test("gives each command its own answer", async () => {
     const { open, notes } = await service();
@@ -231,5 +258,47 @@ describe("a token that is used twice in one process", () => {
     const last = await open({ session: tokens[0], saveSession: () => void order.push("newer"), logger });
     expect(last.sessionId).toBe(first.sessionId);
     expect(order).toEqual(["older", "newer"]);
+  });
+});
+
+describe("a renewed session", () => {
+  /** Returns a client that has had an answer, and whose session has then ended and been replaced. */
+  async function renewed(
+    stateMachine: StateMachine,
+    command: Uint8Array,
+    capabilities: Record<string, string> = { a: "1" },
+  ) {
+    const transport = createMemoryTransport();
+    const first = await serve({ address, transport, stateMachine });
+    // As in a member, the capabilities pass no check, because names of the protocol are among them.
+    const checked = checkConnectOptions({ members: { a: address }, transport, renewSession: true });
+    const client = await Client.open<BytesCodec>({ ...checked, capabilities });
+    onTestFinished(() => client.close());
+    const { sessionId } = client;
+    await client.submit(command);
+    await first.stop();
+    await serve({ address, transport, stateMachine });
+    await until(() => client.sessionId !== sessionId);
+    return client;
+  }
+
+  const releasing = () => Object.assign(new Notebook(), { sessionEnded() {} });
+  const add = Buffer.from("add one");
+
+  test("fails the next commands once if the service releases what a session holds", async () => {
+    const client = await renewed(releasing(), add);
+    await client.query(Buffer.from("count"));
+    const reason = expect.objectContaining({ code: "ERR_SESSION_EXPIRED", outcome: "not-applied" });
+    const together = await Promise.allSettled([client.submit(add), client.submit(add)]);
+    expect(together).toEqual([0, 1].map(() => ({ status: "rejected", reason })));
+    expect(await submit(client, "add two")).toBe("2");
+  });
+
+  test.each([
+    ["the service releases nothing", () => new Notebook(), undefined],
+    ["a member's gateway has it", releasing, { client: gatewayClient }],
+    ["a member's routes share it", releasing, { [manyCallersCapability]: "1" }],
+  ])("costs no error if %s", async (_, stateMachine, capabilities) => {
+    expect(await submit(await renewed(stateMachine(), add, capabilities), "add two")).toBe("2");
   });
 });

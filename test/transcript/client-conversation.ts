@@ -227,7 +227,8 @@ export function clientConversation(): (command: string) => readonly string[] {
       case "<-":
       case "<-2":
       case "<-3":
-      case "<-4": {
+      case "<-4":
+      case "<-7": {
         const version = versionOf(verb);
         return step({ type: "received", version, message: parseServerMessage(command.slice(verb.length), version) });
       }

@@ -64,6 +64,7 @@ import { arrow, formatServerMessage, formatValue, parseClientMessage, versionOf,
  *     lost 1                  connection 1 is gone
  *     commit [N]              the first N proposals (all) become one entry of the log and are applied
  *     fail [WHY [MEMBER]]     every proposal fails, also an entry for `wake`: ambiguous (as usual), unavailable, or notLeader because MEMBER leads
+ *     doubt                   every proposal is in doubt, and the next `commit` has it all the same
  *     refuse                  only the newest proposal fails, as when the queue is full
  *     read, read fails        the barrier under way is passed, or not
  *     advance 10s             time passes
@@ -321,6 +322,8 @@ export function serverConversation(): (command: string) => readonly string[] {
         return commit(argument === undefined ? proposals.length : Number(argument));
       case "fail":
         return fail(argument ?? "ambiguous", detail);
+      case "doubt":
+        return proposals.flatMap((record) => step({ type: "proposalFailed", record, failure: { type: "ambiguous" } }));
       case "refuse":
         return proposals
           .splice(-1)

@@ -14,7 +14,7 @@ import type {
 import { RequestError, type RequestErrorCode, SessionError, type SessionErrorCode } from "../shared/errors.ts";
 import { limits as sharedLimits } from "../shared/limits.ts";
 import type { AnswerHead, FrameLengths } from "../shared/message-head.ts";
-import { hasServices } from "../shared/versions.ts";
+import { canRefuseRequests, hasServices } from "../shared/versions.ts";
 import { type Call, outcomeOf, ownCallId } from "./call.ts";
 import { tooLargeError, tooOldText } from "./call-errors.ts";
 import type { ClientOutput } from "./client-output.ts";
@@ -36,6 +36,8 @@ export interface ClientCallsOptions {
   readonly firstRequestId: RequestId;
   /** Whether the session is saved. If so, a request id may be used only after a saved token reserves it. */
   readonly savesSession: boolean;
+  /** Whether the session is that of an earlier process. */
+  readonly isResumed: boolean;
   readonly limits: ClientSessionLimits;
 }
 
@@ -52,6 +54,10 @@ export class ClientCalls {
   #problem: string | undefined = notConnectedYet;
   /** The error for every later call, set when the client or its session has ended. */
   #end: { readonly code: SessionErrorCode | "ERR_CLOSED"; readonly message: string } | undefined;
+  /** Whether a command of the application, or of the process that saved the session, may have acquired something for it. */
+  #mayHoldState: boolean;
+  /** The error for the next commands, until the application has learnt that its former session's state is gone. */
+  #untoldLoss: SessionError | undefined;
   #commitIndex = 0;
   /** When an answer or a part of a long frame last arrived. */
   #progressedAt = -Infinity;
@@ -60,6 +66,7 @@ export class ClientCalls {
 
   constructor(options: ClientCallsOptions, output: ClientOutput, fit: SchemaFit) {
     this.#fit = fit;
+    this.#mayHoldState = options.isResumed;
     this.#options = options;
     this.#output = output;
     this.#pending = new PendingCalls(options.firstRequestId, options.limits);
@@ -107,6 +114,19 @@ export class ClientCalls {
    */
   roomBeside(calls: number, payloadBytes: number): number {
     return this.#pending.room(sharedLimits.payloadBytesMax, calls, payloadBytes);
+  }
+
+  /** Takes calls that were made together. Their commands fail together if they are the first after a loss; see `renew`. */
+  addAll(calls: readonly Call[], now: number): void {
+    const loss = this.#end === undefined ? this.#untoldLoss : undefined;
+    for (const call of calls) {
+      if (loss === undefined || !isOfApplication(call)) {
+        this.add(call, now);
+        continue;
+      }
+      this.#untoldLoss = undefined;
+      this.#output.reject(call, new SessionError(loss.code, "not-applied", loss.message));
+    }
   }
 
   /**
@@ -245,6 +265,7 @@ export class ClientCalls {
     if (message.type === "ClientResponse") {
       if (message.commitIndex > this.#commitIndex) this.#commitIndex = message.commitIndex;
       call = this.#pending.command(message.requestId);
+      if (!this.#mayHoldState && call !== undefined) this.#mayHoldState = isOfApplication(call);
     } else {
       call = this.#pending.query(message.correlationId);
     }
@@ -278,9 +299,11 @@ export class ClientCalls {
     switch (reason.type) {
       case "ResponseEvicted": {
         this.#settle(call);
-        const text =
-          "the command was applied, but its result is missing: the server no longer keeps it, or cannot send it";
-        this.#output.reject(call, new RequestError("ERR_RESPONSE_EVICTED", "applied", text));
+        // Version 1 has no other error, so its servers also send this one for commands that they have not applied.
+        const outcome = canRefuseRequests(this.#output.version) ? "applied" : "unknown";
+        const applied = outcome === "applied" ? "was applied" : "may have been applied";
+        const text = `the command ${applied}, but its result is missing: the server no longer keeps it, or cannot send it`;
+        this.#output.reject(call, new RequestError("ERR_RESPONSE_EVICTED", outcome, text));
         return;
       }
       case "Overloaded":
@@ -293,9 +316,8 @@ export class ClientCalls {
       case "SessionExpired": // The call fails together with all others when the session ends.
         return;
       default: {
-        // This refusal is not in the log, so another copy of the command may still be applied after the store is
-        // upgraded.
-        const isInDoubt = reason.type === "Unsupported" && call.inDoubt > 1;
+        // These refusals are not in the log, and say nothing about another copy of the command.
+        const isInDoubt = (reason.type === "Unsupported" || reason.type === "RequestIdUsed") && call.inDoubt > 1;
         this.#settle(call);
         this.#output.reject(
           call,
@@ -357,12 +379,24 @@ export class ClientCalls {
    * Prepares for a new session. The new session would not recognise a command that the old one has applied, so every command
    * in doubt fails, unless it has an idempotency key. The other calls keep their ids, because a session may begin with any
    * id. A query gets only one new session, because in version 1 a refused query ends each session that it is sent in.
+   *
+   * `hasEndHandler`: whether the service has released what it kept for the old session, such as locks. The application's
+   * commands may rely on that, so all waiting ones fail. If none waits, the next one does.
    */
-  renew(error: SessionError): void {
+  renew(error: SessionError, hasEndHandler: boolean): void {
+    const text = `${error.message}, and the service has released what belonged to it, such as locks. Later commands run in a new session`;
+    const loss = hasEndHandler && this.#mayHoldState ? new SessionError(error.code, error.outcome, text) : undefined;
+    this.#untoldLoss ??= loss;
+    this.#mayHoldState = false;
     for (const call of this.#pending.all()) {
       const isUnsafe = call.type === "submit" ? call.extras?.idempotencyKey === undefined : call.isCarriedOver;
-      // The session's own calls fail too, because a worker's report is about a job of the old session.
-      if ((call.inDoubt > 0 && isUnsafe) || call.callId === ownCallId) this.#endWithSession(call, error);
+      if (loss !== undefined && isOfApplication(call)) {
+        this.#untoldLoss = undefined;
+        this.#endWithSession(call, loss);
+      } else if ((call.inDoubt > 0 && isUnsafe) || call.callId === ownCallId) {
+        // The session's own calls fail too, because a worker's report is about a job of the old session.
+        this.#endWithSession(call, error);
+      }
       call.isCarriedOver = true;
     }
     this.#reserve.restart(this.#pending.lowestPendingRequestId);
@@ -441,4 +475,9 @@ export class ClientCalls {
   #unixMs(now: number): number {
     return Math.round(now + this.#options.epochOffsetMs);
   }
+}
+
+/** Whether a call is a command of the application, and not a query or a request about a job. */
+function isOfApplication({ type, callId, extras }: Call): boolean {
+  return type === "submit" && callId !== ownCallId && extras?.request === undefined;
 }

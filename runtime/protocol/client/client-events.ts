@@ -320,7 +320,7 @@ export type ClientStatus =
   | { readonly type: "sessionNotSaved"; readonly reason: string }
   /**
    * The cluster ended this session, and the client begins a new one because of `renewSession`. Commands that the cluster
-   * may have applied have failed. The other calls wait for the new session.
+   * may have applied have failed, and all commands if the service has released the session's state. The other calls wait for the new session.
    */
   | { readonly type: "sessionRenewing"; readonly sessionId: SessionId }
   /** The cluster ended the session. All calls fail, and the client has ended. */

@@ -102,6 +102,8 @@ export class ClientSession {
   #owesConfirmation = false;
   /** Whether the cluster has granted the present session to this client. */
   #isGranted = false;
+  /** Whether the server has said that the end of this session releases what the service keeps for it. */
+  #hasEndHandler = false;
   /** Number of attempts in a row that have brought no session. */
   #failedAttempts = 0;
   /** When the application made its newest call. */
@@ -121,7 +123,7 @@ export class ClientSession {
     const firstRequestId = resumed?.nextRequestId ?? 1;
     this.#fit = new SchemaFit(options.codec);
     this.#calls = new ClientCalls(
-      { ...options, firstRequestId, savesSession, limits: this.#limits },
+      { ...options, firstRequestId, savesSession, isResumed: resumed !== undefined, limits: this.#limits },
       this.#output,
       this.#fit,
     );
@@ -296,7 +298,7 @@ export class ClientSession {
   // ---------------------------------------------------------------- events from the application
 
   #submit(calls: readonly Call[]): void {
-    for (const call of calls) this.#calls.add(call, this.#now);
+    this.#calls.addAll(calls, this.#now);
     this.#shortenBackoff();
   }
 
@@ -604,6 +606,7 @@ export class ClientSession {
     if (continued && !this.#isGranted) this.#calls.skipTo(this.#options.firstFreeId?.(sessionId) ?? 0);
     if (!continued) this.#gatewayWork?.renewed();
     this.#isGranted = true;
+    this.#hasEndHandler = answer.hasEndHandler === true;
     this.#failedAttempts = 0;
     this.#welcomeIndex = answer.history?.index ?? 0;
     if (hasHistory(version) && answer.history !== undefined) this.#seen = positionOf(answer.history);
@@ -694,7 +697,7 @@ export class ClientSession {
   /** Forgets the session that has ended, so that the next handshake asks for a new one. */
   #renew(sessionId: SessionId, error: SessionError): void {
     this.#work?.end(error);
-    this.#calls.renew(error);
+    this.#calls.renew(error, this.#hasEndHandler);
     this.#sessionId = undefined;
     this.#resumed = undefined;
     this.#seen = undefined;

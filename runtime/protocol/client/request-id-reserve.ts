@@ -17,8 +17,8 @@ export interface SavedSession {
 /**
  * Decides which request ids may be used.
  *
- * A process that continues a session must not reuse the ids of the earlier process, because the cluster would answer
- * its commands with the earlier results. So ids are reserved before their use: the client first stores a token that
+ * A process that continues a session must not reuse the ids of the earlier process, because the cluster would refuse
+ * its commands, or take an equal one for a retry. So ids are reserved before their use: the client first stores a token that
  * excludes them, many at a time. Reserved ids that stay unused are skipped for good, which the cluster allows.
  *
  * Shape: ids below `savedBefore` may be used. The next block is reserved when half of the present one is left.

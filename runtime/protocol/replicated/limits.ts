@@ -6,8 +6,7 @@ export class ReplicatedLimits {
    */
   readonly cachedResponseBytesMax: number = 16 * MiB;
   /**
-   * Number of a session's server requests without an acknowledgement. Beyond this limit `send` returns false to the
-   * state machine.
+   * Number of a session's server requests without an acknowledgement. A further `send` ends the session.
    */
   readonly serverRequestsPendingMax: number = 10_000;
   /**

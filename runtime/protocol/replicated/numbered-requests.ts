@@ -15,6 +15,7 @@ import type { KeyRecord } from "./keys/key-records.ts";
 import type { MachineCalls } from "./machine-calls.ts";
 import { guardOf, hasSystemTables, migratorOf } from "./migrator.ts";
 import type { OutcomeDigest } from "./outcome-digest.ts";
+import { fingerprintOfCommand, fingerprintOfJobRequest } from "./request-fingerprints.ts";
 import { RunAnswers } from "./run-answers.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
@@ -77,9 +78,12 @@ export class NumberedRequests {
       else if (requestId >= windowEnd) return false;
       else if (record.type !== "Commands") this.#aboutWork(asker, record, answers);
       else if (session.postponedIndex === index) answers.postponed(requestId);
-      else if (record.key === undefined)
-        this.#command(asker, requestId, record.payloads[position] as Uint8Array, answers);
-      else this.#keyedCommand(asker, requestId, record.payloads[position] as Uint8Array, record.key, answers);
+      else {
+        const payload = record.payloads[position] as Uint8Array;
+        answers.fingerprint = fingerprintOfCommand(payload, asker.owner, record.key?.name);
+        if (record.key === undefined) this.#command(asker, requestId, payload, answers);
+        else this.#keyedCommand(asker, requestId, payload, record.key, answers);
+      }
     }
     session.remember(answers.kept);
     return true;
@@ -206,6 +210,7 @@ export class NumberedRequests {
    */
   #aboutWork(session: SessionInfo, record: Exclude<NumberedRecord, { type: "Commands" }>, answers: RunAnswers): void {
     const { work, attempts } = this.#parts;
+    answers.fingerprint = fingerprintOfJobRequest(record);
     if (record.type === "FinishWork" && this.#extension(record, answers)) return;
     if (record.type === "FinishWork" && !attempts.counts(record)) {
       this.#fail(record.requestId, "AttemptOver", answers);

@@ -60,6 +60,11 @@ export class OutcomeDigest {
     this.#addBytes(SENT, payload);
   }
 
+  /** Notes that a session has ended because a server request did not fit. */
+  overflowed(sessionId: SessionId): void {
+    this.#addText(OVERFLOWED, sessionId);
+  }
+
   workAdded(capability: string, payload: Uint8Array, plan: JobPlan | undefined): void {
     this.#addText(WORK_ADDED, capability);
     this.#addBytes(WORK_ADDED, payload);
@@ -153,6 +158,7 @@ const [RESULT, REFUSAL, NO_RESULT, SENT, WORK_ADDED, WORK_ENDED] = [1, 2, 3, 4, 
 const [TIMER_SET, TIMER_CANCELLED, TIMER_FIRED, PLAN, ATTEMPT_ENDED, KEY, FAILURE, ADDED] = [
   7, 8, 9, 10, 11, 12, 13, 14,
 ] as const;
+const OVERFLOWED = 15;
 const FAILURE_TAGS: Readonly<Record<Failure, number>> = { KeyReused: 1, KeysFull: 2, AttemptOver: 3 };
 const BUFFER_BYTES = 16 * 1024;
 /** From this length on a copy costs more than a call of the CRC function. */

@@ -17,6 +17,8 @@ export interface CachedResponse {
   readonly reason?: Refusal | undefined;
   /** Set if the result was stored under an idempotency key: the entry that applied the key's first command. */
   readonly firstIndex?: number | undefined;
+  /** @internal Identifies the request. Absent if the answer comes from a snapshot before format 6. */
+  readonly fingerprint?: number | undefined;
 }
 
 /** The field `reason` beside the stored text of a refusal. Most refusals need none, so their text is stored only once. */
@@ -145,13 +147,13 @@ export class KeptResponses {
 
   #forgetNext(): void {
     const response = this.#at(this.#forgotten);
-    const { requestId, index, refusal, reason } = response;
+    const { requestId, index, refusal, reason, fingerprint } = response;
     this.#bytes -= weight(response);
     const rest = refusal === undefined ? undefined : "";
     // The kind stays, because it decides the error of a retry.
     const kept = reason && { reason: { ...reason, detail: "" } };
     if (weight(response) > 0)
-      this.#set(this.#forgotten, { requestId, index, result: undefined, refusal: rest, ...kept });
+      this.#set(this.#forgotten, { requestId, index, result: undefined, refusal: rest, fingerprint, ...kept });
     this.#forgotten += 1;
   }
 

@@ -19,6 +19,8 @@ export class RunAnswers {
   readonly kept: CachedResponse[] = [];
   /** Whether a command that hits a locked table is postponed instead of refused. */
   readonly canPostpone: boolean;
+  /** The fingerprint of the request that is being applied, which is stored with its answer. */
+  fingerprint = 0;
   readonly #session: Session;
   readonly #index: number;
   readonly #effects: StateEffect[];
@@ -44,7 +46,7 @@ export class RunAnswers {
   /** Notes that a command was applied. Throws, without an answer, if the memory of the result was transferred. */
   applied(requestId: RequestId, result: Uint8Array): void {
     const copy = this.#memory.copy(result, this.#endRequestId - requestId);
-    this.kept.push({ requestId, index: this.#index, result: copy, refusal: undefined });
+    this.kept.push({ requestId, index: this.#index, result: copy, refusal: undefined, fingerprint: this.fingerprint });
     this.#respond(requestId, copy, this.#index);
   }
 
@@ -58,6 +60,7 @@ export class RunAnswers {
       index: this.#index,
       result: undefined,
       refusal: detail,
+      fingerprint: this.fingerprint,
       ...reasonBeside(detail, reason),
     });
     this.#effects.push(reportOfThrown("apply", sessionId, this.#index, error));
@@ -70,7 +73,13 @@ export class RunAnswers {
    */
   withoutResult(requestId: RequestId, error: unknown): void {
     const { sessionId } = this.#session;
-    this.kept.push({ requestId, index: this.#index, result: undefined, refusal: undefined });
+    this.kept.push({
+      requestId,
+      index: this.#index,
+      result: undefined,
+      refusal: undefined,
+      fingerprint: this.fingerprint,
+    });
     this.#effects.push({ type: "stateMachineError", call: "apply", index: this.#index, sessionId, error });
     this.#effects.push({ type: "evicted", sessionId, requestId });
   }
@@ -87,7 +96,14 @@ export class RunAnswers {
 
   /** Notes that the replicated state has refused a request without calling the state machine. */
   failed(requestId: RequestId, failure: Failure): void {
-    this.kept.push({ requestId, index: this.#index, result: undefined, refusal: "", failure });
+    this.kept.push({
+      requestId,
+      index: this.#index,
+      result: undefined,
+      refusal: "",
+      failure,
+      fingerprint: this.fingerprint,
+    });
     this.repeated(requestId, { state: "refused", detail: "", failure });
   }
 
@@ -98,12 +114,12 @@ export class RunAnswers {
   fromKey(requestId: RequestId, kept: Uint8Array | undefined, firstIndex: number): void {
     const index = this.#index;
     if (kept === undefined) {
-      this.kept.push({ requestId, index, result: undefined, refusal: undefined });
+      this.kept.push({ requestId, index, result: undefined, refusal: undefined, fingerprint: this.fingerprint });
       this.repeated(requestId, { state: "evicted" });
       return;
     }
     const result = new Uint8Array(kept);
-    this.kept.push({ requestId, index, result, refusal: undefined, firstIndex });
+    this.kept.push({ requestId, index, result, refusal: undefined, firstIndex, fingerprint: this.fingerprint });
     this.repeated(requestId, { state: "answered", result, index, firstIndex });
   }
 

@@ -2,7 +2,7 @@ import type { SessionId } from "../../../generated/protocol/messages.ts";
 import { ownError } from "../shared/own-errors.ts";
 import { copyOfPayload } from "./application-bytes.ts";
 import type { CurrentEntry } from "./current-entry.ts";
-import { hasJobReserves } from "./format-features.ts";
+import { hasJobReserves, hasOverflowEnds } from "./format-features.ts";
 import { checkStorableCapability, type Job, type JobPlan } from "./jobs/job.ts";
 import type { JobQueue, SendJob } from "./jobs/job-queue.ts";
 import { fitsReserve, type JobUsage } from "./jobs/job-reserve.ts";
@@ -21,6 +21,8 @@ export interface ChangedParts {
   readonly work: JobQueue;
   readonly timers: TimerTable;
   readonly send: SendJob;
+  /** The sessions that have missed a server request, and that end after the present record. */
+  readonly overflowed: Set<Session>;
   readonly digest: OutcomeDigest;
   readonly limits: ReplicatedLimits;
   readonly service: Pick<ServiceState, "format" | "limits">;
@@ -28,6 +30,7 @@ export interface ChangedParts {
 
 type Change =
   | { readonly type: "send"; readonly session: Session; readonly payload: Uint8Array }
+  | { readonly type: "overflow"; readonly session: Session }
   | {
       readonly type: "add";
       readonly capability: string;
@@ -72,7 +75,11 @@ export class StagedChanges {
 
   send(sessionId: SessionId, payload: Uint8Array): boolean {
     const session = this.#parts.sessions.get(sessionId);
-    if (session === undefined || !this.hasRoom(session)) return false;
+    if (session === undefined) return false;
+    if (!this.hasRoom(session)) {
+      if (hasOverflowEnds(this.#parts.service.format)) this.#changes.push({ type: "overflow", session });
+      return false;
+    }
     this.#promised.set(session, (this.#promised.get(session) ?? 0) + 1);
     this.#changes.push({ type: "send", session, payload });
     return true;
@@ -178,6 +185,8 @@ export class StagedChanges {
       if (change.type === "send") {
         this.#promised.set(change.session, (this.#promised.get(change.session) ?? 1) - 1);
         send(change.session.sessionId, change.payload);
+      } else if (change.type === "overflow") {
+        this.#parts.overflowed.add(change.session);
       } else if (change.type === "add") {
         digest.workAdded(change.capability, change.payload, change.plan);
         work.addStaged(change.capability, change.payload, change.plan);

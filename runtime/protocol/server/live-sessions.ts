@@ -144,6 +144,7 @@ export class LiveSessions {
 
   /** Stops serving a session that has ended. */
   remove(session: LiveSession): void {
+    session.ended();
     this.claimed(session);
     this.#endConversation(session);
     if (session.connection !== undefined) this.connections.ended(session.connection.connectionId);
@@ -175,9 +176,7 @@ export class LiveSessions {
     }
     if (this.of(connectionId) !== session) this.detach(connectionId);
     this.connections.attached(recipient, session, nonce);
-    session.connection = recipient;
-    session.longAnswers = undefined;
-    session.callVersion = undefined;
+    session.attached(recipient);
     this.renew(session, now);
   }
 

@@ -62,6 +62,11 @@ export function hasWatchGroups(version: number): boolean {
   return version > 3;
 }
 
+/** Whether a server has a failure for a command whose request id another process has used. */
+export function hasUsedIdFailure(version: number): boolean {
+  return version > 6;
+}
+
 /** Whether there are watches, idempotency keys, job attempts and callers of gateways. */
 export function hasServices(version: number): boolean {
   return version > 2;

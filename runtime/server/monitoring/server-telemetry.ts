@@ -222,6 +222,7 @@ class ReportCounts {
     CommandRefused: 0,
     QueryRefused: 0,
     WindowExceeded: 0,
+    TooManyUnread: 0,
   };
   readonly #faults: Record<AttributesOf<"hawser.server.faults">["source"], number> = {
     malformed_frame: 0,
