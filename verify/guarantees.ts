@@ -82,7 +82,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "Once a session's end is in the log": { simulator: ["end respected"] },
   "A client that continues its session": {
     nemesis: ["each command gets its own answer"],
-    simulator: ["honest outcome"],
+    simulator: ["own answer", "honest outcome"],
   },
   "Server requests arrive in order": {
     nemesis: ["server requests arrive once and in order"],
@@ -167,7 +167,6 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     simulator: ["divergence found", "wrong state kept apart"],
   },
   "The check has limits": notAGuarantee,
-  "A custom state machine without": { simulator: ["divergence found"] },
   "A crashed leader leaves": notAGuarantee,
   "The next leader reports": notAGuarantee,
   "A member that differs there": notAGuarantee,

@@ -15,6 +15,8 @@ export interface OpenCall extends RegisterCommand {
   readonly calledAt: number;
   /** The call as given to the core. */
   readonly asked: Call;
+  /** Whether its process uses request ids that another one has used. */
+  readonly isOfTwin?: boolean;
 }
 
 interface CheckedWorld extends World {
@@ -41,6 +43,9 @@ export class Checks implements MemberChecks {
     this.#record(call, result);
     if (call.verb === "read") return;
     const fate = oracle.commands.get(call.number);
+    if (call.isOfTwin) {
+      check(fate !== undefined, "own answer", () => `command ${call.number} has got the answer of another command`);
+    }
     check(
       fate !== undefined,
       "answered means committed",
@@ -55,7 +60,11 @@ export class Checks implements MemberChecks {
     const fate = this.#world.oracle.commands.get(call.number);
     const told = () => `caller ${call.number} was told ${code}, ${outcome}; the log says ${JSON.stringify(fate)}`;
     this.#world.count(`call ended with ${code}`);
-    if (code === "ERR_RESPONSE_EVICTED") {
+    if (call.isOfTwin) {
+      const isTrue = outcome !== "applied" || fate !== undefined;
+      check(isTrue, "own answer", told);
+      if (code === "ERR_UNSUPPORTED") this.#world.count("used id refused");
+    } else if (code === "ERR_RESPONSE_EVICTED") {
       check(fate !== undefined && !fate.isRefused, "honest outcome", told);
       // The answer to a pending command is only forgotten if the cache is full.
       const isFull = this.#world.profile.limits.cachedResponseBytesMax !== undefined;
@@ -65,7 +74,7 @@ export class Checks implements MemberChecks {
         () => `the answer to ${call.number} was forgotten although the cache had space for it`,
       );
     }
-    if (code === "ERR_INVALID_REQUEST") check(call.verb === "refuse", "honest outcome", told);
+    if (code === "ERR_INVALID_REQUEST" && !call.isOfTwin) check(call.verb === "refuse", "honest outcome", told);
     if (outcome === "applied") check(fate !== undefined, "honest outcome", told);
     if (outcome === "not-applied") this.#notApplied.add(call.number);
     else this.#record(call, undefined);

@@ -29,6 +29,8 @@ type SavedSession = NonNullable<ClientSessionOptions["resumed"]>;
 export interface RegisterClientWorld extends World {
   readonly checks: Checks;
   readonly oracle: Oracle;
+  /** For each call of a twin, by its number: which twin has made it. */
+  readonly twinCalls: Map<number, number>;
   acknowledged(sessionId: string): number;
   acknowledge(sessionId: string, requestId: number): void;
 }
@@ -49,6 +51,12 @@ export class ClientProcess extends SessionProcess {
   #saved: SavedSession | undefined;
   /** The token before the newest one. */
   #savedBefore: SavedSession | undefined;
+  /**
+   * Names this process if it is a twin: one that has an outdated token and knows nothing of the request ids of the process
+   * before it. So it uses them again, while that one's commands may still be on their way.
+   */
+  #twin: number | undefined;
+  #lastSentId = 0;
   /** Whether the application waits for its session before it makes calls. */
   #awaitsSession = false;
   /** For each command, by request id: the session in which it was sent. A server's refusal removes the entry. */
@@ -104,7 +112,25 @@ export class ClientProcess extends SessionProcess {
     const isOfSession = this.#saved !== undefined && this.#savedBefore?.sessionId === this.#saved.sessionId;
     this.#awaitsSession = isOfSession && this.world.random.happens(0.5);
     if (this.#awaitsSession) this.world.count("old token");
+    this.#twin = undefined;
     this.#boot(this.#awaitsSession ? this.#savedBefore : this.#saved);
+  }
+
+  /** Replaces the process at once by a twin, whose token ends shortly before the newest request ids. */
+  #becomeTwin(saved: SavedSession): void {
+    const { random } = this.world;
+    const nextRequestId = Math.max(1, this.#lastSentId - random.below(4));
+    this.world.count("twin");
+    this.crash();
+    this.startIncarnation();
+    this.#twin = this.world.newId();
+    this.#awaitsSession = true;
+    this.#boot({ ...saved, nextRequestId });
+    // A twin may never get an answer, so the last calls need another process.
+    this.after(random.around(1_500), () => {
+      this.crash();
+      this.world.after(random.around(50), () => this.world.revive(this));
+    });
   }
 
   /** The application ends the session, and later begins another one. */
@@ -162,7 +188,7 @@ export class ClientProcess extends SessionProcess {
       isAddress: () => true,
       resumed,
       savesSession: this.#savesSession,
-      firstFreeId: () => this.#saved?.nextRequestId ?? 1,
+      firstFreeId: () => (this.#twin === undefined ? (this.#saved?.nextRequestId ?? 1) : 1),
       renewSession: this.#renewsSession,
       asksForLeader: true,
     });
@@ -195,6 +221,13 @@ export class ClientProcess extends SessionProcess {
     for (let count = 0; count < burst; count++)
       this.#call(this.#drawCall(), random.between(50, profile.requestTimeoutMaxMs));
     this.after(random.around(profile.thinkMs), () => this.#act());
+    if (!this.#savesSession || !this.world.oracle.hasFingerprints || !random.happens(0.05)) return;
+    // The delay lets some of these commands reach the log, or get their answers.
+    this.after(random.around(profile.frameDelayMs + profile.commitMs), () => {
+      const saved = this.#saved;
+      const isConnected = this.core.state === "connected" && saved?.sessionId === this.sessionId;
+      if (saved !== undefined && isConnected && !this.world.isCalm) this.#becomeTwin(saved);
+    });
   }
 
   #drawCall(): Pick<RegisterCommand, "verb" | "key"> {
@@ -209,7 +242,8 @@ export class ClientProcess extends SessionProcess {
   }
 
   #nextLastCall(): void {
-    const next = this.isUp && !this.#awaitsSession && this.open.size === 0 ? this.#lastCalls?.[0] : undefined;
+    const isReady = this.isUp && !this.#awaitsSession && this.#twin === undefined;
+    const next = isReady && this.open.size === 0 ? this.#lastCalls?.[0] : undefined;
     if (next !== undefined) this.#call(next, LAST_CALL_TIMEOUT_MS);
   }
 
@@ -225,7 +259,8 @@ export class ClientProcess extends SessionProcess {
     // The application reuses one buffer for all of its calls. This shell copies it, as the real shell does.
     writeCommand(command, this.#buffer);
     const asked = new Call(type, callId, copyIn(this.#buffer), timeoutMs);
-    this.open.set(callId, { ...command, calledAt, asked });
+    if (this.#twin !== undefined) this.world.twinCalls.set(callId, this.#twin);
+    this.open.set(callId, { ...command, calledAt, asked, isOfTwin: this.#twin !== undefined });
     this.step(asked);
     check(this.open.size <= limits.requestsInFlightMax, "bounded memory", () => {
       return `${this.name} has ${this.open.size} calls under way, the limit is ${limits.requestsInFlightMax}`;
@@ -401,8 +436,13 @@ export class ClientProcess extends SessionProcess {
         this.step({ type: "saveFailed", reason: "the disk is full" });
         return;
       }
-      this.#savedBefore = this.#saved;
-      this.#saved = session;
+      // A twin has a file of its own, but the next regular process must begin above its ids too.
+      const isLower =
+        session.sessionId === this.#saved?.sessionId && session.nextRequestId <= this.#saved.nextRequestId;
+      if (this.#twin === undefined || !isLower) {
+        this.#savedBefore = this.#saved;
+        this.#saved = session;
+      }
       this.step({ type: "saved" });
     });
   }
@@ -421,6 +461,7 @@ export class ClientProcess extends SessionProcess {
         return `${this.name} sends command ${item.requestId} in ${this.sessionId}, and ${before} may have applied it`;
       });
       this.#sentIn.set(item.requestId, this.sessionId);
+      this.#lastSentId = item.requestId;
     }
     if (message.type === "CreateSession") this.creation = message;
     link.sendUp(encodeClientMessage(message, version));

@@ -97,7 +97,7 @@ export class Consensus<Member extends Voter> {
     ] as const;
     const bytes = encodeLogMessage({ type: "LogEntry", proposedAt: 0, records: [], service }, format);
     this.log.push({ index: 1, proposedAfter: 0, bytes });
-    this.#world.oracle.committed(1, 0, []);
+    this.#world.oracle.committed(1, 0, [], format);
   }
 
   propose(proposal: Proposal<Member>): void {

@@ -132,7 +132,9 @@ export class Leases {
     const { isRealLeader, world, memberId } = this.#member;
     if (!isRealLeader) return;
     this.#continuedAt.set(sessionId, world.newOrder());
-    check(world.oracle.isLiving(sessionId), "end respected", () => {
+    // No leader proposes the end of an overflowed session, so it learns of that end only when it applies the entry.
+    const isUnapplied = (world.oracle.overflowIndexOf?.(sessionId) ?? 0) > this.#member.replicated.appliedIndex;
+    check(world.oracle.isLiving(sessionId) || isUnapplied, "end respected", () => {
       return `${memberId} continues ${sessionId}, whose end is in the log`;
     });
   }

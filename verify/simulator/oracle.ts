@@ -26,8 +26,8 @@ export interface SessionFate {
   lowestPendingRequestId: number;
   acknowledgedId: number;
   endReason: EndReason | undefined;
-  /** The number of the newest command. A client numbers its commands in the order in which it submits them. */
-  newestNumber: number;
+  /** The number of the newest command of each sequence. A client numbers its commands in the order in which it submits them. */
+  readonly newestNumbers: Map<number, number>;
   readonly commands: Map<number, CommandFate>;
 }
 
@@ -44,11 +44,22 @@ export class Oracle {
   readonly digests: number[] = [0];
   /** The number of repeated commands. */
   repeats = 0;
+  /** Whether every stored answer has had a fingerprint in snapshots, because the log has never been in format 5. */
+  hasFingerprints = true;
   readonly #application = new Registers();
   readonly #acknowledged: (sessionId: string) => number;
+  readonly #sequenceOf: (number: number) => number;
+  /** The sessions that have missed a server request in the present record. */
+  readonly #overflowed = new Set<SessionFate>();
+  readonly #overflowIndexes = new Map<string, number>();
+  #format = 0;
 
-  /** `acknowledged` returns the last server request of a session that the application has acknowledged. */
-  constructor(acknowledged: (sessionId: string) => number) {
+  /**
+   * `acknowledged` returns the last server request of a session that the application has acknowledged. `sequenceOf` names the
+   * sequence of request ids to which a command belongs.
+   */
+  constructor(acknowledged: (sessionId: string) => number, sequenceOf: (number: number) => number) {
+    this.#sequenceOf = sequenceOf;
     this.#acknowledged = acknowledged;
   }
 
@@ -62,6 +73,10 @@ export class Oracle {
     return session !== undefined && session.endReason === undefined;
   }
 
+  overflowIndexOf(sessionId: string): number | undefined {
+    return this.#overflowIndexes.get(sessionId);
+  }
+
   hasApplied(number: number): boolean {
     return this.#application.hasApplied(number);
   }
@@ -71,7 +86,9 @@ export class Oracle {
   }
 
   /** Applies a committed entry. Returns the sessions that it ended for lack of contact. */
-  committed(index: number, proposedAt: number, records: readonly LogRecord[]): readonly string[] {
+  committed(index: number, proposedAt: number, records: readonly LogRecord[], format: number): readonly string[] {
+    this.#format = format;
+    if (format < 6) this.hasFingerprints = false;
     const expired: string[] = [];
     for (const record of records) {
       if (record.type === "CreateSession") {
@@ -90,6 +107,9 @@ export class Oracle {
         this.#end(session, "Expired", index, proposedAt);
         expired.push(session.sessionId);
       }
+      for (const overflowed of this.#overflowed)
+        if (overflowed.endReason === undefined) this.#end(overflowed, "TooManyUnread", index, proposedAt);
+      this.#overflowed.clear();
     }
     this.digests.push(this.#application.digest);
     return expired;
@@ -108,7 +128,7 @@ export class Oracle {
       lowestPendingRequestId: 0,
       acknowledgedId: 0,
       endReason: undefined,
-      newestNumber: 0,
+      newestNumbers: new Map(),
       commands: new Map(),
     };
     this.sessions.set(sessionId, session);
@@ -131,10 +151,12 @@ export class Oracle {
     }
     if (requestId < session.lowestPendingRequestId) return;
     const { verb, number } = readCommand(payload);
-    check(number > session.newestNumber, "order", () => {
-      return `command ${number} of ${session.sessionId} is applied after ${session.newestNumber}, which was submitted later`;
+    const sequence = this.#sequenceOf(number);
+    const newestNumber = session.newestNumbers.get(sequence) ?? 0;
+    check(number > newestNumber, "order", () => {
+      return `command ${number} of ${session.sessionId} is applied after ${newestNumber}, which was submitted later`;
     });
-    session.newestNumber = number;
+    session.newestNumbers.set(sequence, number);
     let fate: CommandFate = { index, isRefused: true, result: 0 };
     if (verb !== "refuse") {
       const context = { ...this.#context(index, proposedAt), session: infoOf(session), requestId };
@@ -155,6 +177,7 @@ export class Oracle {
 
   #end(session: SessionFate, reason: EndReason, index: number, proposedAt: number): void {
     session.endReason = reason;
+    if (reason === "TooManyUnread") this.#overflowIndexes.set(session.sessionId, index);
     this.#application.sessionEnded(infoOf(session), reason, this.#context(index, proposedAt));
   }
 
@@ -163,7 +186,10 @@ export class Oracle {
       const session = this.sessions.get(sessionId);
       if (session === undefined || session.endReason !== undefined) return false;
       const waiting = session.serverRequests.length - session.acknowledgedId;
-      if (waiting >= limits.serverRequestsPendingMax) return false;
+      if (waiting >= limits.serverRequestsPendingMax) {
+        if (this.#format >= 6) this.#overflowed.add(session);
+        return false;
+      }
       session.serverRequests.push(readNumber(payload));
       return true;
     };

@@ -11,7 +11,11 @@ import { World } from "./world.ts";
 export class RegisterWorld extends World {
   readonly clients: ClientProcess[] = [];
   readonly checks: Checks = new Checks(this);
-  readonly oracle: Oracle = new Oracle((sessionId) => this.acknowledged(sessionId));
+  readonly oracle: Oracle = new Oracle(
+    (sessionId) => this.acknowledged(sessionId),
+    (number) => this.twinCalls.get(number) ?? 0,
+  );
+  readonly twinCalls: Map<number, number> = new Map();
   readonly #deployed: DeployedProcess[] = [];
   readonly #acknowledged = new Map<string, number>();
 

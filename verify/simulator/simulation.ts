@@ -9,8 +9,10 @@ import { check } from "./violation.ts";
 export interface SessionOracle {
   readonly sessions: ReadonlyMap<string, { readonly timeoutMs: number | undefined }>;
   isLiving(sessionId: string): boolean;
+  /** The entry in which a session has missed a server request, and so has ended. */
+  overflowIndexOf?(sessionId: string): number | undefined;
   /** Applies a committed entry. Returns the sessions that it ended for lack of contact. */
-  committed(index: number, proposedAt: number, records: readonly LogRecord[]): readonly string[];
+  committed(index: number, proposedAt: number, records: readonly LogRecord[], format: number): readonly string[];
   /** Notes an empty entry. A log has such entries only if its oracle has this method. */
   committedEmpty?(): void;
 }

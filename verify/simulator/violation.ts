@@ -14,6 +14,7 @@ export class Violation extends Error {
 export type GuaranteeName =
   | "linearizable"
   | "exactly once"
+  | "own answer"
   | "order"
   | "honest outcome"
   | "answered means committed"

@@ -138,12 +138,13 @@ export abstract class World extends Simulation implements MemberWorld, ClientWor
   }
 
   /** An entry was committed. */
-  committed(index: number, { member, term, entry: { proposedAt, records, decisions } }: Proposal<MemberProcess>): void {
+  committed(index: number, { member, term, entry, format }: Proposal<MemberProcess>): void {
+    const { proposedAt, records, decisions } = entry;
     this.note(
       () => `entry ${index} of ${member.memberId}, term ${term}: ${records.map(({ type }) => type).join(", ")}`,
     );
     if (decisions !== undefined) this.note(() => `  ${JSON.stringify(decisions)}`);
-    const expired = this.oracle.committed(index, proposedAt, records);
+    const expired = this.oracle.committed(index, proposedAt, records, format);
     for (const record of records) {
       if (record.type !== "ExpireSession" || !expired.includes(record.sessionId)) continue;
       member.leases.ended(record, term);

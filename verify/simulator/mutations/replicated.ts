@@ -38,6 +38,20 @@ export const replicatedMutations: readonly Mutation[] = [
     mutated: "void (",
   },
   {
+    name: "snapshot-without-fingerprints",
+    doc: "a member that has loaded a snapshot cannot tell two commands with one id apart",
+    file: "replicated/replicated-state.ts",
+    original: "failure, firstIndex, fingerprint };",
+    mutated: "failure, firstIndex };",
+  },
+  {
+    name: "overflow-keeps-session",
+    doc: "a session goes on although it has missed a server request",
+    file: "replicated/staged-changes.ts",
+    original: "this.#parts.overflowed.add(change.session);",
+    mutated: "",
+  },
+  {
     name: "server-request-skipped",
     doc: "an acknowledgement removes one server request too many",
     file: "replicated/session.ts",

@@ -11,6 +11,27 @@ export const serverMutations: readonly Mutation[] = [
       '    session.proposals.add(message.requestId);\n    this.#output.send(recipient, { type: "ClientResponse", requestId: message.requestId, result: new Uint8Array(4), commitIndex: 0 });\n',
   },
   {
+    name: "fingerprints-not-compared",
+    doc: "a command gets the stored answer of another one with its id",
+    file: "server/used-request-ids.ts",
+    original: 'return "otherCommand";',
+    mutated: 'return "own";',
+  },
+  {
+    name: "answers-inherited",
+    doc: "a new connection gets the answers to the commands of the one before",
+    file: "server/live-session.ts",
+    original: "this.inheritedUpTo = this.proposedUpTo;",
+    mutated: "",
+  },
+  {
+    name: "forgotten-means-applied",
+    doc: "a command is called applied because the session is past its id",
+    file: "server/used-request-ids.ts",
+    original: 'return "forgotten";',
+    mutated: 'return "own";',
+  },
+  {
     name: "runs-with-gaps",
     doc: "commands share a record although their request ids have gaps",
     file: "server/command-run.ts",

@@ -85,7 +85,8 @@ export class Ledger implements StateMachine {
     this.#called(context);
   }
 
-  sessionEnded(_session: unknown, _reason: unknown, context: ApplyContext): void {
+  sessionEnded({ sessionId }: { readonly sessionId: string }, reason: string, context: ApplyContext): void {
+    if (reason === "TooManyUnread") this.#entryEffects.outcomes.push(`${sessionId} overflows`);
     this.#called(context);
   }
 

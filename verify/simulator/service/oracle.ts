@@ -56,6 +56,7 @@ export class ServiceOracle implements SessionOracle {
   readonly #calls: RecordedCall[] = [];
   readonly #attempts: Attempts;
   readonly #keys = new Map<string, { command: string; result: string; index: number; expiresAt: number }>();
+  readonly #overflowIndexes = new Map<string, number>();
   #state = new PlainState();
   #lastId = 0;
   #hasFailedJob = false;
@@ -75,6 +76,10 @@ export class ServiceOracle implements SessionOracle {
     return this.sessions.get(sessionId)?.isLiving === true;
   }
 
+  overflowIndexOf(sessionId: string): number | undefined {
+    return this.#overflowIndexes.get(sessionId);
+  }
+
   committedEmpty(): void {
     this.states.push(this.#state);
     this.memberStates.push(stateOf(this.depot, this.replicated));
@@ -91,8 +96,13 @@ export class ServiceOracle implements SessionOracle {
     // An entry that only has digest checks or versions fires no deadlines, and no command sees its state.
     const passesDeadlines = records.length > 0 || logged.service?.at(-1)?.type === "Wake";
     if (passesDeadlines) this.#fireTimers(atUnixMs);
-    const expired = records.filter((record) => this.#record(record, entry)).map(({ sessionId }) => sessionId);
+    const expired: string[] = [];
+    for (const record of records) {
+      this.#endOverflowed();
+      if (this.#record(record, entry)) expired.push(record.sessionId);
+    }
     this.#endWork();
+    this.#endOverflowed();
     check(this.#calls.length === 0, "handlers obeyed", () => `entry ${index} calls a handler without a reason`);
     if (passesDeadlines) this.#attempts.committed(logged, effects, this.#state.jobs);
     this.onEntry?.(logged, effects);
@@ -100,6 +110,16 @@ export class ServiceOracle implements SessionOracle {
     this.states.push(this.#state);
     this.memberStates.push(stateOf(this.depot, this.replicated));
     return expired;
+  }
+
+  #endOverflowed(): void {
+    for (const sessionId of this.replicated.service.format >= 6 ? this.#state.overflowed : []) {
+      const session = this.sessions.get(sessionId);
+      if (!session?.isLiving) continue;
+      session.isLiving = false;
+      this.#overflowIndexes.set(sessionId, this.replicated.appliedIndex);
+    }
+    this.#state.overflowed = [];
   }
 
   /** An entry that begins an epoch or a format may skip ids before its first call. */
