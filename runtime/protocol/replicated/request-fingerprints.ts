@@ -6,34 +6,20 @@
 import type { FinishWork, TakeWork } from "../../../generated/protocol/messages.ts";
 import { extensionIn } from "./jobs/job-extensions.ts";
 
-/** `owner`: for whom the command runs. Its claims are left out, because a new token may change them before a retry. */
-export function fingerprintOfCommand(payload: Uint8Array, owner: string | undefined, key: string | undefined): number {
-  return hash(payload, owner ?? "", key ?? "");
-}
-
-/** The outcome of a report is left out, because the leader may log another one than the worker has sent. */
-export function fingerprintOfJobRequest(
-  request:
-    | Pick<FinishWork, "type" | "workId" | "attempt" | "outcome">
-    | Pick<TakeWork, "type" | "capability" | "count">,
-): number {
-  if (request.type === "TakeWork") return hash(NO_BYTES, "TakeWork", `${request.count} ${request.capability}`);
-  const extension = extensionIn(request);
-  const { workId, attempt } = extension ?? request;
-  return hash(NO_BYTES, extension === undefined ? "FinishWork" : "Extend", `${workId} ${attempt}`);
-}
-
 /**
- * A hash of 53 bits. Each step multiplies and rotates, as in xxHash. The two halves rotate differently, so a difference that
- * cancels in one of them stays in the other. It runs for every command, so one loop takes all three inputs without a call.
+ * A hash of 53 bits. `owner`: for whom the command runs. Its claims are left out, because a new token may change them before a
+ * retry.
+ *
+ * Each step multiplies and rotates, as in xxHash. The two halves rotate differently, so a difference that cancels in one of them
+ * stays in the other. This runs for every command, so one loop takes all three inputs without a call.
  */
-function hash(bytes: Uint8Array, first: string, second: string): number {
+export function fingerprintOfCommand(bytes: Uint8Array, owner = "", key = ""): number {
   const { length } = bytes;
   const wordCount = (length + 3) >> 2;
-  const firstEnd = wordCount + first.length;
-  const end = firstEnd + second.length;
+  const ownerEnd = wordCount + owner.length;
+  const end = ownerEnd + key.length;
   let high = Math.imul(length + 1, PRIME_1);
-  let low = Math.imul(first.length + 1, PRIME_2) ^ length;
+  let low = Math.imul(owner.length + 1, PRIME_2) ^ length;
   for (let step = 0; step < end; step++) {
     const at = step * 4;
     let word = 0;
@@ -46,7 +32,7 @@ function hash(bytes: Uint8Array, first: string, second: string): number {
     } else if (step < wordCount) {
       for (let rest = at; rest < length; rest++) word = (word << 8) | (bytes[rest] as number);
     } else {
-      word = step < firstEnd ? first.charCodeAt(step - wordCount) : second.charCodeAt(step - firstEnd);
+      word = step < ownerEnd ? owner.charCodeAt(step - wordCount) : key.charCodeAt(step - ownerEnd);
     }
     high = Math.imul(high ^ word, PRIME_1);
     high = (high << 13) | (high >>> 19);
@@ -54,6 +40,22 @@ function hash(bytes: Uint8Array, first: string, second: string): number {
     low = (low << 17) | (low >>> 15);
   }
   return (high >>> 0) * 2 ** 21 + (Math.imul(low ^ (low >>> 15), PRIME_1) >>> 11);
+}
+
+/**
+ * The kind of request takes the place of the owner. The outcome of a report is left out, because the leader may log another one
+ * than the worker has sent.
+ */
+export function fingerprintOfJobRequest(
+  request:
+    | Pick<FinishWork, "type" | "workId" | "attempt" | "outcome">
+    | Pick<TakeWork, "type" | "capability" | "count">,
+): number {
+  if (request.type === "TakeWork")
+    return fingerprintOfCommand(NO_BYTES, "TakeWork", `${request.count} ${request.capability}`);
+  const extension = extensionIn(request);
+  const { workId, attempt } = extension ?? request;
+  return fingerprintOfCommand(NO_BYTES, extension === undefined ? "FinishWork" : "Extend", `${workId} ${attempt}`);
 }
 
 const NO_BYTES = new Uint8Array(0);
