@@ -4,6 +4,7 @@ import { gunzipSync } from "node:zlib";
 import { type Client, type ConnectOptions, connect } from "hawser/client";
 import { type ConsensusEngine, type Server, startServer } from "hawser/server";
 import { expect } from "vitest";
+import { usedIdDetail } from "../../runtime/protocol/shared/used-id.ts";
 import { newDirectory } from "../support/directories.ts";
 import { startEtcd } from "../support/real-etcd.ts";
 import { restoreEtcd, type StoredKey } from "./programs/etcd-dump.ts";
@@ -54,7 +55,8 @@ export async function expectEverything(engine: ConsensusEngine, content: StoreCo
   });
   expect(ledger.notes.map(shortened), "the application's state").toEqual(content.notes);
   expect(storedSessions(server), "the sessions").toEqual(content.sessions);
-  for (const client of content.clients) await expectKeptAnswers(server, client, curveOfClient(keys, client.name));
+  for (const client of content.clients)
+    await expectKeptAnswers(server, client, content.notes, curveOfClient(keys, client.name));
 
   const [anna, bob] = await Promise.all(
     content.clients.map((stored) => goOn(server, stored, curveOfClient(keys, stored.name))),
@@ -83,13 +85,17 @@ export async function expectEverything(engine: ConsensusEngine, content: StoreCo
 async function expectKeptAnswers(
   { address }: Server,
   { name, sessionId, answers }: StoredClient,
+  notes: readonly string[],
   curve: ConnectOptions["curve"],
 ): Promise<void> {
   const client = await RawClient.continue(address, sessionId, curve);
   for (const answer of answers) {
-    // The command differs, so a cluster that has forgotten its number would apply it.
-    const again = await client.submit(answer.requestId, answers[0]?.requestId ?? 1, "note nothing");
-    expect(again, `the answer to command ${answer.requestId} of ${name}`).toEqual(answer);
+    const { requestId, result } = answer;
+    const submit = (command: string) => client.submit(requestId, answers[0]?.requestId ?? 1, command);
+    // A cluster that has forgotten the number would apply another command. An old snapshot has no fingerprint to refuse it by.
+    expect([answer, { requestId, refusal: usedIdDetail }]).toContainEqual(await submit("note nothing"));
+    const command = result === undefined ? "steal" : `note ${notes[Number(result) - 1]}`;
+    expect(await submit(command), `the answer to command ${requestId} of ${name}`).toEqual(answer);
   }
   await client.close();
 }
