@@ -127,9 +127,17 @@ export class ClientProcess extends SessionProcess {
     this.#awaitsSession = true;
     this.#boot({ ...saved, nextRequestId });
     // A twin may never get an answer, so the last calls need another process.
-    this.after(random.around(1_500), () => {
+    this.#fromOutside(random.around(1_500), () => {
       this.crash();
       this.world.after(random.around(50), () => this.world.revive(this));
+    });
+  }
+
+  /** Like `after`, for a crash. A pause must not queue it, because the timers behind it would still run. */
+  #fromOutside(delayMs: number, run: () => void): void {
+    const { incarnation } = this;
+    this.world.after(delayMs, () => {
+      if (this.incarnation === incarnation && this.isUp) run();
     });
   }
 
@@ -223,7 +231,7 @@ export class ClientProcess extends SessionProcess {
     this.after(random.around(profile.thinkMs), () => this.#act());
     if (!this.#savesSession || !this.world.oracle.hasFingerprints || !random.happens(0.05)) return;
     // The delay lets some of these commands reach the log, or get their answers.
-    this.after(random.around(profile.frameDelayMs + profile.commitMs), () => {
+    this.#fromOutside(random.around(profile.frameDelayMs + profile.commitMs), () => {
       const saved = this.#saved;
       const isConnected = this.core.state === "connected" && saved?.sessionId === this.sessionId;
       if (saved !== undefined && isConnected && !this.world.isCalm) this.#becomeTwin(saved);
