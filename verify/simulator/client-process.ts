@@ -29,6 +29,7 @@ type SavedSession = NonNullable<ClientSessionOptions["resumed"]>;
 export interface RegisterClientWorld extends World {
   readonly checks: Checks;
   readonly oracle: Oracle;
+  readonly hasTwins: boolean;
   /** For each call of a twin, by its number: which twin has made it. */
   readonly twinCalls: Map<number, number>;
   acknowledged(sessionId: string): number;
@@ -229,7 +230,8 @@ export class ClientProcess extends SessionProcess {
     for (let count = 0; count < burst; count++)
       this.#call(this.#drawCall(), random.between(50, profile.requestTimeoutMaxMs));
     this.after(random.around(profile.thinkMs), () => this.#act());
-    if (!this.#savesSession || !this.world.oracle.hasFingerprints || !random.happens(0.05)) return;
+    const mayHaveTwin = this.world.hasTwins && this.#savesSession && this.world.oracle.hasFingerprints;
+    if (!mayHaveTwin || !random.happens(0.05)) return;
     // The delay lets some of these commands reach the log, or get their answers.
     this.#fromOutside(random.around(profile.frameDelayMs + profile.commitMs), () => {
       const saved = this.#saved;

@@ -16,6 +16,7 @@ export class RegisterWorld extends World {
     (number) => this.twinCalls.get(number) ?? 0,
   );
   readonly twinCalls: Map<number, number> = new Map();
+  readonly hasTwins: boolean;
   readonly #deployed: DeployedProcess[] = [];
   readonly #acknowledged = new Map<string, number>();
 
@@ -26,6 +27,7 @@ export class RegisterWorld extends World {
       drawProfile(random, new Random(seed ^ ACCESS), new Random(seed ^ DEPLOYED), new Random(~seed)),
       trace,
     );
+    this.hasTwins = new Random(seed ^ TWINS).happens(0.35);
   }
 
   newApplication(): Registers {
@@ -77,3 +79,5 @@ export class RegisterWorld extends World {
 const ACCESS = 0x5afe;
 /** Separates the random numbers for deployed clients from all others. */
 const DEPLOYED = 0x01d;
+/** Separates the choice of worlds with twins from all other random numbers. */
+const TWINS = 0x1fdd;
