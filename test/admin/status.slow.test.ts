@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import { renameSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { connect } from "hawser/client";
@@ -46,7 +47,10 @@ test("it names endpoints that are away or belong to another store, and a backup 
     const { code, printed } = await status(...urls, "--json");
     return [code, ...JSON.parse(printed).problems.map((problem: { code: string }) => problem.code)];
   };
-  const [one, other] = [await startClub(), await startClub({ continuousBackup: { to: at("token/archive") } })];
+  const [one, other] = [await startClub(), await startClub({ continuousBackup: { to: at("archive") } })];
+  renameSync(at("archive"), at("away"));
+  writeFileSync(at("archive"), "");
+  await other.run(() => {});
   const away = `http://127.0.0.1:${await freePort()}`;
   expect(await codes(one.url, away)).toEqual([1, "unreachable"]);
   expect(await codes(away)).toEqual([2, "unreachable"]);

@@ -8,19 +8,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import * as sdk from "@aws-sdk/client-s3";
-import { limits, startServer } from "hawser/server";
-import { memoryEngine } from "hawser/server/memory";
+import { limits } from "hawser/server";
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { Archive } from "../../runtime/server/archive/archive.ts";
 import type { Chain } from "../../runtime/server/archive/names.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { watchHashedLengths } from "../support/hashed-lengths.ts";
-import { Notebook } from "../support/notebook.ts";
 import { order } from "../support/operator-stage.ts";
 import { describeWithS3, type S3Server, s3Server } from "../support/s3-server.ts";
 import type { Untyped } from "../support/short-project.ts";
 import { until } from "../support/until.ts";
-import { at, commandsIn, freshStage, restore, saying, shiftClock, start } from "./stage.ts";
+import { at, commandsIn, freshStage, restore, saying, shiftClock, start, startWaiting } from "./stage.ts";
 
 /** A real server of S3, behind a proxy that misbehaves as providers and networks do. */
 type Relay = (send?: (body: Buffer, to: ServerResponse) => unknown) => Promise<void>;
@@ -282,15 +280,15 @@ describeWithS3("behind a faulty proxy", (kind) => {
     expect(Contents?.map(({ Key }) => Key)).toEqual(before?.map(({ Key }) => Key));
   });
 
-  test("a server starts although its archive does not answer", async () => {
+  test("a start waits for an archive that does not answer, and can be stopped", async () => {
     const { to } = await bucket();
     await (await run(to, "a", { owner: "shop" })).stop();
-    Object.assign(limits, { archiveStartTimeoutMs: 50, archiveRequestTimeoutMs: 600_000, archiveStopTimeoutMs: 50 });
+    Object.assign(limits, { archiveStartTimeoutMs: 50, archiveRequestTimeoutMs: 600_000 });
     fault = () => {};
-    const { reports, client, server } = await start("data", { continuousBackup: { to, owner: "shop" } });
-    await order(client, "b");
-    expect(server.status().continuousBackup?.problem).toContain("may be outdated");
-    expect(reports).toContainEqual({ type: "engineProblem", problem: expect.stringContaining("has not answered") });
+    const { server, started, problem } = await startWaiting("data", { to, owner: "shop" });
+    expect(problem).toMatch(/has not answered in time.*BACKUP_TO=off/);
+    await server.stop();
+    await expect(started).rejects.toThrow("stopped");
   });
 
   test("old chains go from a bucket with versions, however many empty folders it lists", async () => {
@@ -303,7 +301,8 @@ describeWithS3("behind a faulty proxy", (kind) => {
     const { stop } = await run(to, "new");
     const chainsWithFiles = async () => {
       const { Contents = [] } = await admin.send(new sdk.ListObjectsV2Command({ Bucket }));
-      return [...new Set(Contents.map(({ Key = "" }) => Number(Key.slice(5, 11))))];
+      const numbers = Contents.map(({ Key = "" }) => Number(Key.slice(5, 11)));
+      return [...new Set(numbers.filter(Number.isInteger))];
     };
     await expect.poll(chainsWithFiles).toEqual([11, 12]);
     await stop();
@@ -323,7 +322,7 @@ describeWithS3("behind a faulty proxy", (kind) => {
     expect(await commandsIn("restored")).toBe("a");
   });
 
-  test("renewed credentials in a file are read after a refusal, and leave no gap", async () => {
+  test("renewed credentials in a file are read after a refusal", async () => {
     const { to } = await bucket();
     const write = (id: string) =>
       writeFileSync(
@@ -335,12 +334,11 @@ describeWithS3("behind a faulty proxy", (kind) => {
     write("expired");
     fault = ({ headers }, response, relay) =>
       headers.authorization?.includes("Credential=expired/") ? refuse(response, 400, "ExpiredToken") : relay();
-    const { server, client, stop } = await start("data", { continuousBackup: { to } });
-    await order(client, "a");
-    await expect.poll(() => server.status().continuousBackup?.problem).toContain("status 400, ExpiredToken");
+    const { server, started, problem } = await startWaiting("data", { to });
+    expect(problem).toContain("status 400, ExpiredToken");
     write(s3.credentials.accessKey);
-    await expect.poll(() => server.status().continuousBackup).toEqual({ ageMs: 0 });
-    await stop();
+    await started;
+    await server.stop();
     expect(await restore(to, "--verify")).toEqual(saying(0, "The archive is intact"));
   });
 
@@ -473,14 +471,13 @@ describeWithS3("behind a faulty proxy", (kind) => {
     expect((await archive.read("chain/part", "BackupPart")).bytes).toHaveLength(1_000);
   });
 
-  test("a missing bucket is a problem before the first command, until it exists", async () => {
-    const continuousBackup = { to: `s3://later/shop?endpoint=http://127.0.0.1:${s3.port}` };
-    const place = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine() };
-    await using server = await startServer({ ...place, stateMachine: new Notebook(), continuousBackup });
-    await expect.poll(() => server.status().continuousBackup?.problem).toContain("NoSuchBucket");
-    expect(server.status().appliedIndex).toBe(0);
+  test("a new service waits for a missing bucket, until it exists", async () => {
+    const to = `s3://later/shop?endpoint=http://127.0.0.1:${s3.port}`;
+    const { server, started, problem } = await startWaiting("data", { to });
+    expect([problem, server.appliedIndex]).toEqual([expect.stringContaining("NoSuchBucket"), 0]);
     await admin.send(new sdk.CreateBucketCommand({ Bucket: "later" }));
-    await expect.poll(() => server.status().continuousBackup).toBeUndefined();
+    await started;
+    expect(await restore(to, "--check")).toMatchObject({ code: 0 });
   });
 
   test("a key that may read only the owner's record is no failure of the backup, but a warning", async () => {

@@ -70,17 +70,25 @@ export async function startAnew(data: string): Promise<Running> {
 }
 
 /** The takeover code that a start prints while it waits for an archive that is empty. */
-async function codeForLostArchive(data: string): Promise<string> {
-  let code: string | undefined;
+async function codeForLostArchive(data: string): Promise<string | undefined> {
+  const { server, problem } = await startWaiting(data, { to: at("archive") });
+  await server.stop();
+  return /BACKUP_TAKE_OVER=([\w-]+)/.exec(problem)?.[1];
+}
+
+/** Begins a start, and resolves when it says that it waits for its archive, or that its first upload fails. */
+export async function startWaiting(data: string, continuousBackup: ContinuousBackupOptions) {
+  let problem: string | undefined;
   const onReport = (report: ServerReport) => {
-    if (report.type === "archiveAwaited") code = /BACKUP_TAKE_OVER=([\w-]+)/.exec(report.problem)?.[1];
+    if (report.type === "archiveAwaited" || report.type === "backupFailed") problem ??= report.problem;
   };
   const own = { memberId: "a", address: "tcp://127.0.0.1:0", stateMachine: desk({ version: 1 }), onReport };
-  const engine = lmdbEngine({ directory: at(data) });
-  await using server = createServer({ ...own, engine, continuousBackup: { to: at("archive") } });
-  server.start().catch(() => {});
-  await until(() => code !== undefined);
-  return code as string;
+  const server = createServer({ ...own, engine: lmdbEngine({ directory: at(data) }), continuousBackup });
+  cleanup(() => server.stop());
+  const started = server.start();
+  started.catch(() => {});
+  await until(() => problem !== undefined);
+  return { server, started, problem: problem as string };
 }
 
 export function files(): string[] {

@@ -20,7 +20,7 @@ import { copyOf, makeDirectory, removeFlags, writeAheadFilesOf } from "./data-di
 import { addAndErase, clientOf, mark, markedFiles, others, peopleIn, serve, stoppedAfterErasing } from "./people.ts";
 
 const compact = (...args: string[]) => runHawser(["compact", ...args]);
-const storeFiles = ["data.mdb", "lock.mdb"];
+const storeFiles = ["data.mdb", "last-answered", "lock.mdb"];
 
 test("no file has a deleted row afterwards, and the store is smaller and has all other rows", async () => {
   const directory = await stoppedAfterErasing();

@@ -242,7 +242,7 @@ describeWithEtcd("as processes on loopback", () => {
     const withoutArchive = launch({ ...envs[0], ...later, BACKUP_TO: "elsewhere" });
     expect(await withoutArchive.ended).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining("ERR_STORE_REPLACED"),
+      stderr: expect.stringContaining(name === "one-server" ? "ERR_STORE_REPLACED" : "ERR_ARCHIVE_OUTDATED"),
     });
     const second = envs.map((env) => launch({ ...env, ...later }));
     for (const [at, pod] of second.entries()) expect(await add(pod)).toBe(envs.length + at + 1);

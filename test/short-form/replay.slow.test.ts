@@ -54,6 +54,7 @@ function runServer(project: Project, args: readonly string[], variables: object 
     HTTP_ADDRESS: "http://127.0.0.1:0",
     ADMIN_ADDRESS: "off",
     BACKUP_TO: "archive",
+    BACKUP_OWNER: "notes",
     HAWSER_BACKUP_KEY: "a".repeat(32),
     ...variables,
   };

@@ -20,6 +20,7 @@ import { killRestore } from "./killed-restore.ts";
 const MiB = 2 ** 20;
 const VOLUME_BYTES = 160 * MiB;
 const ROW_COUNT = 21_000;
+const OWNER = "shelf";
 
 function smallVolume(context: TestContext): string {
   const volume = newDirectory();
@@ -46,7 +47,7 @@ async function lostShelf(context: TestContext) {
   }
   await client.$close();
   await filling.server.stop();
-  const { server } = await startShelf(build, data, { continuousBackup: { to: archive } });
+  const { server } = await startShelf(build, data, { continuousBackup: { to: archive, owner: OWNER } });
   const backup = await backupFileOf(server);
   expect(statSync(backup).size).toBeGreaterThan(VOLUME_BYTES);
   await eventually(async () => expect((await runHawser(["restore", archive, "--check"])).exitCode).toBe(0));
@@ -112,7 +113,7 @@ test("one machine restores from a file, from the archive and by itself", async (
     await (await startProgram(build, () => ({ DATA: data }))).expectRows();
     rmSync(data, { recursive: true });
   }
-  const settings = () => ({ DATA: data, BACKUP_TO: archive, AUTO_RESTORE: "1", MUST_EXIST: "1" });
+  const settings = () => ({ DATA: data, BACKUP_TO: archive, BACKUP_OWNER: OWNER, AUTO_RESTORE: "1", MUST_EXIST: "1" });
   const killed = await startProgram(build, settings);
   await until(() => isWritingRows(data));
   await killed.kill();
@@ -123,7 +124,7 @@ test("the entries after the archive's snapshot fit the volume too", async (conte
   const { build, data, backup } = await lostShelf(context);
   await runHawser(["restore", backup, "--data", data, "--on-disk"]);
   const [archive, atLoss] = [newDirectory(), newDirectory()];
-  const { server, connect } = await startShelf(build, data, { continuousBackup: { to: archive } });
+  const { server, connect } = await startShelf(build, data, { continuousBackup: { to: archive, owner: OWNER } });
   const client = await connect();
   // These entries are shorter than the snapshot, but longer than the free space.
   for (let mebibytes = 0; mebibytes < 140; mebibytes += 4) {
@@ -137,7 +138,9 @@ test("the entries after the archive's snapshot fit the volume too", async (conte
   await client.$close();
   await server.stop();
   rmSync(data, { recursive: true });
-  await (await startProgram(build, () => ({ DATA: data, BACKUP_TO: atLoss, AUTO_RESTORE: "1" }))).expectRows();
+  await (
+    await startProgram(build, () => ({ DATA: data, BACKUP_TO: atLoss, BACKUP_OWNER: OWNER, AUTO_RESTORE: "1" }))
+  ).expectRows();
 });
 
 test.for([
@@ -202,6 +205,8 @@ describeWithEtcd("a cluster", () => {
     expect((await runHawser(["restore", ...args])).stderr).toContain("the store is not empty");
     await (await startProgram(build, memberOf(prefix, {}))).expectRows();
     rmSync(data, { recursive: true });
-    await (await startProgram(build, memberOf(newPrefix(), { BACKUP_TO: archive, AUTO_RESTORE: "1" }))).expectRows();
+    await (
+      await startProgram(build, memberOf(newPrefix(), { BACKUP_TO: archive, BACKUP_OWNER: OWNER, AUTO_RESTORE: "1" }))
+    ).expectRows();
   });
 });
