@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { createServer, limits, type ServerOptions, type ServerReport } from "hawser/server";
+import { createServer, limits, type Server, type ServerOptions, type ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, vi } from "vitest";
 import type { ContinuousBackupOptions } from "../../runtime/server/archive/options.ts";
@@ -19,6 +19,12 @@ export interface Running extends Served {
   /** Sends a command, and waits until the archive has it. */
   ship(command: string): ReturnType<typeof order>;
   stop(): Promise<void>;
+}
+
+interface Waiting {
+  readonly server: Server;
+  readonly started: Promise<void>;
+  readonly problem: string;
 }
 
 /** Gives each test a folder, and a backup without delays. */
@@ -77,7 +83,7 @@ async function codeForLostArchive(data: string): Promise<string | undefined> {
 }
 
 /** Begins a start, and resolves when it says that it waits for its archive, or that its first upload fails. */
-export async function startWaiting(data: string, continuousBackup: ContinuousBackupOptions) {
+export async function startWaiting(data: string, continuousBackup: ContinuousBackupOptions): Promise<Waiting> {
   let problem: string | undefined;
   const onReport = (report: ServerReport) => {
     if (report.type === "archiveAwaited" || report.type === "backupFailed") problem ??= report.problem;

@@ -86,7 +86,7 @@ test.each(["cannot be read", "is not mounted"] as const)("no store serves while 
   const address = `tcp://127.0.0.1:${await freePort()}`;
   const [old, right] = [await begin({ data: at("old"), address }), await begin({ data: at("data") })];
   for (const start of [old, right]) await start.waiting();
-  await expect(connect({ members: { a: address }, connectTimeoutMs: 200 })).rejects.toThrow();
+  await expect(connect({ members: { a: address }, connectTimeoutMs: 200 })).rejects.toThrow("no session within");
   giveBack();
   await expect(old.started).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
   expect(await send(await right.started, "c")).toBe("a,b,c");
@@ -141,7 +141,7 @@ test.each(["new", "restored"])("a %s store admits callers once the archive has i
   const failUploads = stallSnapshotUploads();
   const start = await begin({ data: at("data"), address });
   await eventually(async () => expect((await start.readiness()).reason).toContain("has a snapshot"));
-  await expect(connect({ members: { a: address }, connectTimeoutMs: 200 })).rejects.toThrow();
+  await expect(connect({ members: { a: address }, connectTimeoutMs: 200 })).rejects.toThrow("no session within");
   failUploads();
   const service = await start.started;
   expect(files().filter((path) => path.includes("/snapshot-"))).toHaveLength(1);

@@ -1,6 +1,6 @@
 import type { OwnedArchive, ServiceRecord } from "../../../generated/log/messages.ts";
 import { hasStartRecords } from "../replicated/format-features.ts";
-import { idGapSince } from "../shared/id-gap.ts";
+import { GAP_MIN, idGapSince } from "../shared/id-gap.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { EntryHead } from "./release-rules.ts";
 
@@ -43,7 +43,8 @@ export class StoreRecords {
     // The end of a restored store's sessions has the same effects.
     if (!this.isStart || service.owedGap !== undefined) return undefined;
     if (hasStartRecords(format)) return { type: "Started", lastWorkId: work.lastWorkId };
-    return { type: "SkipUsedIds", idGap: idGapSince(newestUnixMs, unixMs) };
+    // With the fixed part of a restore's gap, a store that often starts would outrun the restore of its own backup.
+    return { type: "SkipUsedIds", idGap: idGapSince(newestUnixMs, unixMs) - GAP_MIN };
   }
 
   #archiveRecord(format: number): ServiceRecord | undefined {
