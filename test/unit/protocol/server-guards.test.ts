@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { limits } from "../../../runtime/limits.ts";
+import { PostponedQuery } from "../../../runtime/protocol/replicated/call-watcher.ts";
 import { ChangeCollector } from "../../../runtime/protocol/replicated/entry-changes.ts";
 import { Session } from "../../../runtime/protocol/replicated/session.ts";
 import { refusal } from "../../../runtime/protocol/server/admission.ts";
@@ -63,6 +64,19 @@ test("with rules, the watch of a session that has ended is refused without askin
       dependOn() {},
     });
   expect([refusalWith({}), refusalWith(undefined)]).toEqual([{ type: "SessionExpired" }, undefined]);
+});
+
+test("a watch whose rule is postponed is asked to wait, and no bug is reported", () => {
+  const reports: unknown[] = [];
+  const guard = {
+    checkQuery() {
+      throw new PostponedQuery();
+    },
+  };
+  const state = { guard, sessions: new Map([["s", { infoFor: () => ({}) }]]) };
+  const watchGuard = new WatchGuard(state as never, { report: (report: unknown) => reports.push(report) } as never);
+  const answer = watchGuard.refusal({ sessionId: "s", query: { text: "" } } as never, { dependOn() {} });
+  expect([answer?.type, reports]).toEqual(["Overloaded", []]);
 });
 
 test("a job of a store without an identity has only the key that its handler gave it", () => {
