@@ -95,6 +95,9 @@ test("a write that fails although the disk shows room leaves the store as it was
   expect(namesIn(directory)).toEqual(["data.mdb", "lock.mdb"]);
 });
 
+/** The note of the last answer is left out, because a compaction does not touch it. */
 function namesIn(directory: string): readonly string[] {
-  return readdirSync(directory).sort();
+  return readdirSync(directory)
+    .filter((name) => name !== "last-answered")
+    .sort();
 }

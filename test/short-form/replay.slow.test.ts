@@ -1,6 +1,6 @@
 /** `--replay-archive` as an operator runs it: on a generated service's own program, with the server's settings. */
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { sourceFlags } from "../support/node-flags.ts";
 import { Project } from "../support/short-project.ts";
@@ -85,7 +85,9 @@ test("the replay agrees with a real restore before and after a release", async (
   expect(replay(project)).toEqual(ending(0, /^A restore starts with this code, in version 1 /));
   await project.edit("commands:", MIGRATION).release();
   await writeServer(project, "0", '{ shorten: (note) => ({ ...note, text: "" }) }');
-  const real = runServer(project, ["--auto-restore", "--data", "empty"]);
+  // A restore takes its archive over.
+  cpSync(project.path("archive"), project.path("copy"), { recursive: true });
+  const real = runServer(project, ["--auto-restore", "--data", "empty"], { BACKUP_TO: "copy" });
   expect(real).toEqual(ending(2, /ERR_STATE_MACHINE_VERSION/));
   expect(replay(project)).toEqual({ status: 1, lastLine: `A restore with this code fails: ${real.lastLine}` });
   runServer(project, []);

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { get } from "node:https";
 import { connect as connectTcp } from "node:net";
 import { tmpdir } from "node:os";
@@ -429,7 +429,11 @@ test("a step of the wall clock shows", async () => {
 
 test("backups show their age, and a place that cannot be written", async () => {
   const watch = new Watch();
-  const server = await watch.serve({ continuousBackup: { to: join(import.meta.filename, "archive") }, onReport() {} });
+  const to = mkdtempSync(join(tmpdir(), "hawser-archive-"));
+  cleanups.push(() => rmSync(to, { recursive: true, force: true }));
+  const server = await watch.serve({ continuousBackup: { to }, onReport() {} });
+  rmSync(to, { recursive: true });
+  writeFileSync(to, "");
   await watch.open(server.address);
   await until(() => watch.of("hawser.server.backup.problem") === 1);
   await until(() => watch.of("hawser.server.backup.age", { kind: "continuous" }) > 0);

@@ -70,6 +70,10 @@ export class GroupCommit {
     this.#queue = new ProposalQueue(member.options.limits);
   }
 
+  get isSealed(): boolean {
+    return this.#isSealed;
+  }
+
   get nextDeadline(): number {
     return this.#dueSince === undefined ? this.#acknowledgementsDueAt : NEVER;
   }

@@ -279,7 +279,9 @@ export class MemberCore {
     const { member, entries, leadership, commits } = this.#parts;
     entries.storeRecords.archive = archive;
     // The callers of a leader that serves may have come and gone already.
-    if (entries.storeRecords.owesArchive && leadership.isReady && member.phase === "serving") commits.wake();
+    const serves = leadership.isReady && member.phase === "serving" && !commits.isSealed;
+    // After a failure, the next entry has the record.
+    if (serves && entries.storeRecords.owesArchive) member.procedures.start(commits.commit());
   }
 
   #passOn(event: ServerEvent): void {

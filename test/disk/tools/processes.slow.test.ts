@@ -81,7 +81,13 @@ test("every tool takes a state that is larger than its heap", { timeout: 400_000
   const data = join(folder, "data");
   const backup = join(folder, "backup");
   const archive = join(folder, "archive");
-  const settings = { SHELF_BUILD: build.folder, STATE_STORAGE: "disk", DATA: data, BACKUP_TO: archive };
+  const settings = {
+    SHELF_BUILD: build.folder,
+    STATE_STORAGE: "disk",
+    DATA: data,
+    BACKUP_TO: archive,
+    BACKUP_OWNER: "shelf",
+  };
   const expectRows = async (source: string, variables?: object) =>
     expect((await succeeds([CLI, "rows", source, "items.byPrice"], variables)).lineCount).toBe(rowCount);
   const filling = await startShelf(build, data);

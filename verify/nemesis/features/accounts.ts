@@ -4,12 +4,13 @@
  * was converted twice or never stands out.
  */
 
-import { hasConversion } from "../code-under-test.ts";
+import { hasConversion, holdsFormat } from "../code-under-test.ts";
 import type { EventContext } from "../events.ts";
 import { type Context, type Feature, record } from "../feature.ts";
 import type { Account, Memo, Named } from "../generated/world/messages.ts";
 import { applied, type Finding, finding, now, pairs, survives } from "../history.ts";
 import { jsonLines, type Testbed } from "../testbed.ts";
+import { changeFormat } from "./jobs.ts";
 
 interface Seen {
   /** The tables at the end. */
@@ -277,6 +278,8 @@ function convert(row: Account, version: number, { tables, atUnixMs }: Context): 
 /** Deploys the new code, and upgrades or rolls back. Another event comes during the dry run or the migration. */
 async function changeVersion(context: EventContext, seen: Seen, stalls: boolean): Promise<void> {
   const { world, testbed, random } = context;
+  // A build needs the newest format.
+  if (holdsFormat()) await changeFormat.run(context);
   const [isInDryRun, callsOff, deploysOldCode] = [!stalls && random.oneIn(4), random.oneIn(2), random.oneIn(2)];
   const kinds = random.oneIn(stalls ? 4 : 2) ? (["fault", "gentle"] as const) : (["operation"] as const);
   await deploy(context, "new");

@@ -38,7 +38,7 @@ interface Seen {
 const ATTEMPTS_MAX = 3;
 const CONCURRENCY = 5;
 
-const changeFormat: Event = {
+export const changeFormat: Event = {
   name: "change-format",
   kind: "migration",
   async run({ testbed, strikes, last, another }) {
