@@ -11,7 +11,10 @@ import { newestLogFormat } from "../protocol/replicated/log-formats.ts";
 import { hasReached } from "../protocol/shared/history.ts";
 import { type ArchiveView, chosenEntry } from "../server/archive/history/ownership.ts";
 
-/** Who restores. Without `holder`, the archive has the newest state. */
+/**
+ * The members restore the snapshot of `holder`, because it has entries that the archive lacks. If no member has such a snapshot,
+ * `holder` is `undefined`, and they restore the archive.
+ */
 export type Verdict =
   | { readonly type: "waiting"; readonly silent: readonly string[] }
   | { readonly type: "decided"; readonly holder: { readonly memberId: string; readonly index: number } | undefined };

@@ -240,7 +240,9 @@ async function restoreIfLost(server: Server, restoring: Restoring): Promise<void
 function withRestoreAdvice(error: unknown, settings: Settings, isOnDisk: boolean): unknown {
   const lacksState = error instanceof EngineError && LACKS_STATE.includes(error.code);
   const clusterFlags = clusterFlagsOf(settings);
-  const backup = continuousBackupOf(settings)?.to;
+  const to = continuousBackupOf(settings)?.to;
+  // The operator may paste the command in another directory.
+  const backup = typeof to === "string" && !to.includes("://") ? resolve(to) : to;
   const archive = backup ?? clusterFlags?.["snapshots"];
   if (!lacksState || clusterFlags === undefined || archive === undefined) return error;
   const place = { archive, clusterFlags, directory: undefined, isCluster: true, isOnDisk };

@@ -57,8 +57,3 @@ export function isBeyond({ low, high, reverse }: Span, key: Key): boolean {
 export function* valuesOf(pairs: Iterable<Pair>): Generator<string> {
   for (const pair of pairs) yield pair[1];
 }
-
-/** The tree may change meanwhile. */
-export function* keysOf(tree: Tree): Generator<Key> {
-  for (let pair = tree.after(undefined); pair !== undefined; pair = tree.after(pair[0])) yield pair[0];
-}

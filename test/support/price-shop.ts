@@ -40,9 +40,6 @@ export async function openShop(): Promise<Untyped> {
   return { project, deployment, deploy, get, addOnce };
 }
 
-/** Resolves with the error of a refused start. */
-export const refusalOf = (start: Promise<void>): Promise<unknown> => start.catch((error: unknown) => error);
-
 export const MIGRATED: readonly string[] = ["commands:", "migrations: { scale: items }\ncommands:"];
 export const REPLACED: readonly string[] = [
   "euros: Euros",

@@ -104,8 +104,6 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/java/lint": "everything",
   "test/jobs/": http,
   "test/key-value-command-line": [...http, "examples/key-value"],
-  "test/known-bugs/": [...servers, ...toolkit, "runtime/calls"],
-  "test/known-bugs/rows": ["docs/reference/known-bugs.md"],
   "test/limits-page": ["runtime", "docs/reference"],
   "test/log/": [...services, ...etcd, "cli/store"],
   "test/operations/": [...product, "docs/operating"],

@@ -49,6 +49,7 @@ export class StoreRecords {
 
   #archiveRecord(format: number): ServiceRecord | undefined {
     const logged = this.#member.replicated.service.archive;
+    // The archive is forgotten once the log has it, so that later entries skip this class.
     if (logged?.name === this.archive?.name && logged?.nonce === this.archive?.nonce) this.archive = undefined;
     return this.archive !== undefined && hasStartRecords(format)
       ? { type: "Archived", archive: this.archive }

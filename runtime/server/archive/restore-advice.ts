@@ -44,7 +44,8 @@ export function restoreAdvice(place: StorePlace, view: ArchiveView | undefined, 
     return `run ${commands("", [])} with the flags for an empty store (hawser restore --help), and start on that store`;
   const prefix = situation.isEmpty ? clusterFlags.prefix : clusterFlags.prefix.replace(/\/?$/, `${suffix}/`);
   // Only the members together know whether one of them has a snapshot that is newer than the archive.
-  if (clusterFlags["snapshots"] !== undefined && live.length <= 1 && (situation.takesOver || situation.code)) {
+  const mayRestoreItself = situation.takesOver || situation.code !== undefined;
+  if (clusterFlags["snapshots"] !== undefined && live.length <= 1 && mayRestoreItself) {
     const code = situation.code === undefined ? "" : ` BACKUP_TAKE_OVER=${situation.code}`;
     return `stop all members, and start them with ETCD_PREFIX=${quoted(prefix)} AUTO_RESTORE=1${code}`;
   }

@@ -44,7 +44,7 @@ export class Supervision implements WatchedMember {
     const { engine, memberId } = options;
     this.#options = options;
     this.reports = new HeldReports(options.onReport);
-    const directory = engine.directory;
+    const { directory } = engine;
     this.#lastAnswered = directory === undefined ? undefined : new LastAnswered(directory);
     const service = migratorOf(options.stateMachine);
     if (service === undefined) return;
@@ -142,7 +142,7 @@ export class Supervision implements WatchedMember {
   #tellThread(): void {
     if (this.#handlers === undefined) return;
     const { engine, memberId, limits, skips } = this.#options;
-    const directory = engine.directory;
+    const { directory } = engine;
     const marks = this.#sharedMarks;
     const facts = {
       ...this.#host,

@@ -19,7 +19,7 @@ export interface ChainNode extends ChainRecord {
   readonly history: History;
 }
 
-/** The chains that one store has written in a row. A restore or a copy begins another branch. */
+/** The chains that one store has written in a row. A restore begins another branch, as a copy did up to 0.5.0. */
 export interface Branch {
   /** Newest first. */
   readonly nodes: readonly [ChainNode, ...ChainNode[]];

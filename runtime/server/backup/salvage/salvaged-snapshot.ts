@@ -6,8 +6,8 @@ import { chunksWithRows } from "../../../state/files/with-rows.ts";
 import { snapshotChunks } from "../../snapshots/snapshot.ts";
 import { DamagedCheckpoint } from "./damaged-checkpoint.ts";
 import type { Loss, SalvageObserver } from "./losses.ts";
-import { mendedHead } from "./mended-head.ts";
 import { readableRecords } from "./readable-records.ts";
+import { repairedHead } from "./repaired-head.ts";
 
 /** A full snapshot of what is readable. It has no indexes, counts or sums, so a restore computes those from what is left. */
 export class SalvagedSnapshot {
@@ -53,7 +53,7 @@ export class SalvagedSnapshot {
       for (; !next.done; next = await records.next()) if (next.value.type === "State") yield next.value.chunk;
     }
     const hasGap = this.losses.some(({ type }) => type === "records");
-    return { appliedIndex, head: hasGap ? mendedHead(head, Date.now()) : head, own: own() };
+    return { appliedIndex, head: hasGap ? repairedHead(head, Date.now()) : head, own: own() };
   }
 
   async *#fitting(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
