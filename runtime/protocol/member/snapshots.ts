@@ -32,6 +32,8 @@ export class Snapshots {
   /** The last entry that has changed the state, and the last one that a stored snapshot is known to contain. */
   #changedIndex = 0;
   #savedIndex = 0;
+  /** How many snapshots this process has stored. One that it has loaded may be of another kind, so it meets no request. */
+  #storedCount = 0;
   /** The active version, and an entry since which this process knows it to be active. */
   #version = { number: 0, since: 0 };
   #hasFailed = false;
@@ -221,14 +223,14 @@ export class Snapshots {
 
   *#takeRequested(): Procedure {
     const member = this.#member;
-    const savedIndex = this.#savedIndex;
+    const storedCount = this.#storedCount;
     if (member.now < this.#requestDueAt) yield* until(() => member.isStopping, this.#requestDueAt);
     yield* until(() => member.phase !== "starting" && this.#isIdle() && !this.#awaitsVersion);
     this.#isRequested = false;
     const { appliedIndex } = member.replicated;
     if (member.isStopping || appliedIndex === 0 || !this.#maySave) return;
     // Another snapshot has come meanwhile, and an engine may refuse a second one of the same entry.
-    if (this.#savedIndex > savedIndex && this.#contains(appliedIndex)) return;
+    if (this.#storedCount > storedCount && this.#contains(appliedIndex)) return;
     this.#requestDueAt = member.now + SHORT_MS;
     yield* this.#take();
   }
@@ -246,6 +248,7 @@ export class Snapshots {
       this.#restsUntil = member.now + Math.max(0, member.now - began - SHORT_MS);
     if ("value" in outcome) {
       this.#hasFailed = false;
+      this.#storedCount += 1;
       this.#savedIndex = Math.max(this.#savedIndex, index);
       return;
     }
