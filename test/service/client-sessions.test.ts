@@ -294,6 +294,20 @@ describe("a renewed session", () => {
     expect(await submit(client, "add two")).toBe("2");
   });
 
+  test("fails the first command if the session of its token had ended before the client started", async () => {
+    const transport = createMemoryTransport();
+    const first = await serve({ address, transport, stateMachine: releasing() });
+    const tokens: Uint8Array[] = [];
+    const saveSession = (token: Uint8Array) => void tokens.push(token);
+    const earlier = await open(address, { transport, saveSession });
+    await earlier.disconnect();
+    await first.stop();
+    await serve({ address, transport, stateMachine: releasing() });
+    const client = await open(address, { transport, session: tokens.at(-1), saveSession, renewSession: true });
+    await expect(client.submit(add)).rejects.toMatchObject({ code: "ERR_SESSION_EXPIRED", outcome: "not-applied" });
+    expect(await submit(client, "add two")).toBe("1");
+  });
+
   test.each([
     ["the service releases nothing", () => new Notebook(), undefined],
     ["a member's gateway has it", releasing, { client: gatewayClient }],

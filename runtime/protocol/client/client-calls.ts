@@ -116,7 +116,7 @@ export class ClientCalls {
     return this.#pending.room(sharedLimits.payloadBytesMax, calls, payloadBytes);
   }
 
-  /** Takes calls that were made together. Their commands fail together if they are the first after a loss; see `renew`. */
+  /** Takes calls that were made together. Their commands fail together if they are the first after a loss; see `reportLoss`. */
   addAll(calls: readonly Call[], now: number): void {
     const loss = this.#end === undefined ? this.#untoldLoss : undefined;
     for (const call of calls) {
@@ -379,28 +379,31 @@ export class ClientCalls {
    * Prepares for a new session. The new session would not recognise a command that the old one has applied, so every command
    * in doubt fails, unless it has an idempotency key. The other calls keep their ids, because a session may begin with any
    * id. A query gets only one new session, because in version 1 a refused query ends each session that it is sent in.
-   *
-   * `hasEndHandler`: whether the service has released what it kept for the old session, such as locks. The application's
-   * commands may rely on that, so all waiting ones fail. If none waits, the next one does.
    */
-  renew(error: SessionError, hasEndHandler: boolean): void {
-    const text = `${error.message}, and the service has released what belonged to it, such as locks. Later commands run in a new session`;
-    const loss = hasEndHandler && this.#mayHoldState ? new SessionError(error.code, error.outcome, text) : undefined;
-    this.#untoldLoss ??= loss;
-    this.#mayHoldState = false;
+  renew(error: SessionError): void {
     for (const call of this.#pending.all()) {
       const isUnsafe = call.type === "submit" ? call.extras?.idempotencyKey === undefined : call.isCarriedOver;
-      if (loss !== undefined && isOfApplication(call)) {
-        this.#untoldLoss = undefined;
-        this.#endWithSession(call, loss);
-      } else if ((call.inDoubt > 0 && isUnsafe) || call.callId === ownCallId) {
-        // The session's own calls fail too, because a worker's report is about a job of the old session.
-        this.#endWithSession(call, error);
-      }
+      // The session's own calls fail too, because a worker's report is about a job of the old session.
+      if ((call.inDoubt > 0 && isUnsafe) || call.callId === ownCallId) this.#endWithSession(call, error);
       call.isCarriedOver = true;
     }
     this.#reserve.restart(this.#pending.lowestPendingRequestId);
     this.#commitIndex = 0;
+  }
+
+  /**
+   * `hasEndHandler`: whether the service has released what it kept for the ended session, such as locks. The application's
+   * commands may rely on that, so all waiting ones fail. If none waits, the next one does.
+   */
+  reportLoss(error: SessionError, hasEndHandler: boolean): void {
+    const isLost = hasEndHandler && this.#mayHoldState;
+    this.#mayHoldState = false;
+    if (!isLost) return;
+    const text = `${error.message}, and the service has released what belonged to it, such as locks. Later commands run in a new session`;
+    const loss = new SessionError(error.code, error.outcome, text);
+    const waiting = [...this.#pending.all()].filter(isOfApplication);
+    for (const call of waiting) this.#endWithSession(call, loss);
+    this.#untoldLoss = waiting.length === 0 ? loss : undefined;
   }
 
   #endWithSession(call: Call, { code, message }: SessionError): void {

@@ -104,6 +104,8 @@ export class ClientSession {
   #isGranted = false;
   /** Whether the server has said that the end of this session releases what the service keeps for it. */
   #hasEndHandler = false;
+  /** The end of a token's session before any server has told whether the service has an end handler. */
+  #endBeforeGrant: SessionError | undefined;
   /** Number of attempts in a row that have brought no session. */
   #failedAttempts = 0;
   /** When the application made its newest call. */
@@ -607,6 +609,8 @@ export class ClientSession {
     if (!continued) this.#gatewayWork?.renewed();
     this.#isGranted = true;
     this.#hasEndHandler = answer.hasEndHandler === true;
+    if (this.#endBeforeGrant !== undefined) this.#calls.reportLoss(this.#endBeforeGrant, this.#hasEndHandler);
+    this.#endBeforeGrant = undefined;
     this.#failedAttempts = 0;
     this.#welcomeIndex = answer.history?.index ?? 0;
     if (hasHistory(version) && answer.history !== undefined) this.#seen = positionOf(answer.history);
@@ -697,7 +701,9 @@ export class ClientSession {
   /** Forgets the session that has ended, so that the next handshake asks for a new one. */
   #renew(sessionId: SessionId, error: SessionError): void {
     this.#work?.end(error);
-    this.#calls.renew(error, this.#hasEndHandler);
+    if (this.#isGranted) this.#calls.reportLoss(error, this.#hasEndHandler);
+    else this.#endBeforeGrant = error;
+    this.#calls.renew(error);
     this.#sessionId = undefined;
     this.#resumed = undefined;
     this.#seen = undefined;
