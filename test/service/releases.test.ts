@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
@@ -245,6 +245,14 @@ test.each([5, 6] as const)("a refused entry stays refused without the option, in
   rmSync(join(folder, "copy", "last-answered"));
   await (await startCopy({ refuseEntries: [2] })).stop();
   expect(await buy(await startCopy())).toBe("100 ");
+});
+
+test("a server that cannot note its answers gives none", async () => {
+  await sellTwo({}, replayed);
+  const note = join(folder, "data", "last-answered");
+  rmSync(note);
+  symlinkSync(join(folder, "missing", "note"), note);
+  await expect(start(shop(() => 0))).rejects.toThrow("last-answered");
 });
 
 test.each([0, "1.2", 1.5])("a state machine's own property version, %j, declares none", async (version) => {

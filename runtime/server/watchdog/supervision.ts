@@ -8,7 +8,6 @@ import { readNotes } from "../../protocol/member/member-notes.ts";
 import { type Marks, SkipPlan } from "../../protocol/member/skip-plan.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { AppliedEntry } from "../../protocol/replicated/replicated-state.ts";
-import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import { HandlerWatchdog, type WatchedMember } from "./handler-watchdog.ts";
 import { HeldReports } from "./held-reports.ts";
@@ -34,7 +33,6 @@ export class Supervision implements WatchedMember {
   readonly #lastAnswered: LastAnswered | undefined;
   /** Whether callers can see what this member applies. A replay may still be repeated with other skips. */
   #isAnswering = false;
-  #hasFailedToNote = false;
   #host: WatchdogHost = { ownsProcess: false, lineFormat: undefined };
   #plan: SkipPlan | undefined;
   /** The marks that the thread knows. */
@@ -89,18 +87,9 @@ export class Supervision implements WatchedMember {
     return { entry: plan.refuses(entry.index) ? { ...entry, isRefused: true } : entry, payload: amended.payload };
   }
 
-  /** Call this after each entry, before any of its effects. */
+  /** Call this after each entry, before any of its effects. If it throws, the entry must not be answered. */
   applied(index: number): void {
-    if (!this.#isAnswering) return;
-    try {
-      this.#lastAnswered?.write(index, this.#options.refuseEntries);
-    } catch (error) {
-      // A server with a full disk must still start and answer.
-      if (this.#hasFailedToNote) return;
-      this.#hasFailedToNote = true;
-      const problem = `the next start may accept a skip of a command that was answered: ${textOfThrown(error)}`;
-      this.reports.report({ type: "engineProblem", problem });
-    }
+    if (this.#isAnswering) this.#lastAnswered?.write(index, this.#options.refuseEntries);
   }
 
   roleChanged(isLeader: boolean, appliedIndex: number): void {
