@@ -153,9 +153,20 @@ function randomTraps(owner: object, ownerName: string, names: readonly string[])
 
 function observedFetch(real: AnyFunction): AnyFunction {
   return function wrapper(...args) {
-    const refusal = currentOrigin()?.refuseFetch?.(wrapper);
-    return refusal === undefined ? real.apply(this, args) : Promise.reject(refusal);
+    const origin = currentOrigin();
+    if (origin?.refuseFetch === undefined) return real.apply(this, args);
+    origin.refuseFetch(wrapper);
+    return unansweredRequest(...(args as Parameters<typeof fetch>));
   };
+}
+
+/** Only its signal ends it. After a rejection a program may retry without a pause, or exit, and would do so in each replay too. */
+function unansweredRequest(request: string | URL | Request, options?: RequestInit): Promise<never> {
+  return new Promise((_, reject) => {
+    const signal = options?.signal ?? (request as Partial<Request>).signal;
+    signal?.throwIfAborted();
+    signal?.addEventListener("abort", () => reject(signal.reason), { once: true });
+  });
 }
 
 function observedNow(real: AnyFunction): AnyFunction {

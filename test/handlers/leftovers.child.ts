@@ -37,9 +37,11 @@ function action({ tables }: ProbeContext): string {
   void Promise.resolve().then(() => void Promise.reject(new Error("a second promise")));
   setTimeout(() => tables.items.put({ number: 1, text: "too late" }));
   void (async () => {
-    await fetch(`${url}/in-the-call`).catch(() => {});
+    for (;;) if (await fetch(`${url}/in-the-call`).catch(() => {})) return;
+  })();
+  void (async () => {
     await new Promise((resolve) => setTimeout(resolve));
-    await fetch(`${url}/after-the-call`).catch(() => {});
+    await fetch(`${url}/after-the-call`, { signal: AbortSignal.timeout(1) }).catch(() => {});
     throw new Error("after a fetch");
   })();
   return "answered";
