@@ -70,7 +70,7 @@ const copy = (from: string, to: string) => cpSync(at(from), at(to), { recursive:
 function unmount(): () => void {
   renameSync(at("archive"), at("disk"));
   return () => {
-    renameSync(at("archive"), at("hidden"));
+    if (existsSync(at("archive"))) renameSync(at("archive"), at("hidden"));
     renameSync(at("disk"), at("archive"));
   };
 }
@@ -141,11 +141,13 @@ describe.each([
     const started = await launch({ data: at("data"), ...named });
     await until(() => started.server.status().continuousBackup?.ageMs === 0);
     const mount = unmount();
-    await ship(started, "c");
-    expect(started.server.status().continuousBackup?.warnings).toMatchObject([{ kind: "was_empty" }]);
+    await using client = await connect({ members: { a: started.address } });
+    await order(client, "c");
+    await expect.poll(() => started.server.status().continuousBackup?.problem).toContain("Mount its disk");
+    expect(existsSync(at("archive"))).toBe(false);
     mount();
     await ship(started, "d");
-    expect(started.server.status().continuousBackup).toEqual({ ageMs: expect.any(Number) });
+    await expect.poll(() => started.server.status().continuousBackup).toEqual({ ageMs: 0 });
     expect(await restored()).toBe("a,b,c,d");
   });
 

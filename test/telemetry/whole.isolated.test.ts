@@ -448,7 +448,8 @@ test("an archive that is gone shows as a warning", async () => {
   const usual = limits.archiveLookMs;
   Object.assign(limits, { archiveLookMs: 10 });
   cleanups.push(() => void Object.assign(limits, { archiveLookMs: usual }));
-  const server = await watch.serve({ continuousBackup: { to }, onReport() {} });
+  // A later format records the archive, and the leader then waits for the directory.
+  const server = await watch.serve({ continuousBackup: { to }, logFormatMax: 5, onReport() {} });
   await watch.open(server.address);
   await until(() => server.status().continuousBackup?.ageMs === 0);
   expect(watch.of("hawser.server.backup.warnings", { kind: "was_empty" })).toBe(0);

@@ -66,6 +66,10 @@ export class Archive {
     return this.#key !== undefined;
   }
 
+  get isDirectory(): boolean {
+    return this.#place.device !== undefined;
+  }
+
   /** Newest first. Empty folders of another store than `storeId`, or than that of the newest chain, are left out. */
   async chains(storeId?: string): Promise<readonly Chain[]> {
     const chains = chainsIn(await this.#place.folders().catch(this.#unavailable));

@@ -73,7 +73,7 @@ export class OwnerGuard {
 
   /**
    * Lets a leader begin a chain, and records its store unless the archive has that record. Rejects with `OwnershipError`, or with
-   * `InvalidArgumentError` if the archive's key is missing.
+   * another error if the archive or its key is missing.
    */
   async admit(view: ArchiveView, writer: string): Promise<void> {
     const { archive, owner: deployment } = this.#options;
@@ -81,6 +81,9 @@ export class OwnerGuard {
     const objection = objectionTo(store, view);
     if (objection !== undefined && !this.#overrules(objection, view)) throw this.#refusal(objection, store, view);
     await refuseMissingKey(archive, view.tree);
+    // Files in a bare mount point would be a second archive, which the mount hides until its next failure. A bucket has no such place.
+    const missing = archive.isDirectory ? this.#missingArchive(view) : undefined;
+    if (missing !== undefined) throw new Error(missing);
     let { record } = view;
     const { owner } = record;
     const isRecorded = owner?.deployment === deployment && owner.restoreIndex !== undefined && describes(owner, store);
