@@ -11,7 +11,7 @@ import { Notebook } from "../support/notebook.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { open, serve, submit } from "./scenarios/stage.ts";
 
-const USED = { name: "RequestError", code: "ERR_REQUEST_ID_USED", outcome: "not-applied" };
+const USED = { name: "RequestError", code: "ERR_REQUEST_ID_USED", outcome: "unknown" };
 
 /** Returns a token of a new session. Each client that continues it starts with the same request id, as another process would. */
 async function sharedToken({ address }: Server, options: Partial<ConnectOptions> = {}) {

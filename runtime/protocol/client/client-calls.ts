@@ -316,8 +316,9 @@ export class ClientCalls {
       case "SessionExpired": // The call fails together with all others when the session ends.
         return;
       default: {
-        // These refusals are not in the log, and say nothing about another copy of the command.
-        const isInDoubt = (reason.type === "Unsupported" || reason.type === "RequestIdUsed") && call.inDoubt > 1;
+        // These refusals are not in the log, and say nothing about another copy of the command. With a used id, another
+        // process may have sent that copy.
+        const isInDoubt = reason.type === "RequestIdUsed" || (reason.type === "Unsupported" && call.inDoubt > 1);
         this.#settle(call);
         this.#output.reject(
           call,
