@@ -120,7 +120,10 @@ class ApiTracer implements Tracer {
     const context = parent === undefined ? this.#api.context.active() : this.#contextOf(parent, isRemote, traceState);
     const options = { kind: this.#kinds[kind], ...(attributes === undefined ? {} : { attributes }) };
     const span = this.#tracer.startSpan(name, options, context);
-    return span.isRecording() ? this.#recording(span) : UNRECORDED;
+    const started = span.isRecording() ? this.#recording(span) : UNRECORDED;
+    if (kind !== "server") return started;
+    // A span that is not sampled becomes active too, or its children would begin traces of their own.
+    return { ...started, activate: (run) => this.#api.context.with(this.#api.trace.setSpan(context, span), run) };
   }
 
   #contextOf(parent: TraceContext, isRemote: boolean, traceState: string | undefined): Api.Context {

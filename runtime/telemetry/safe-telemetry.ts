@@ -43,6 +43,7 @@ function safeTracer(
       const span = attempt(() => tracer.startSpan(name, options), NO_SPAN);
       return {
         context: attempt(() => span.context, undefined),
+        activate: span.activate,
         end: (...outcome) => callSafely(() => span.end(...outcome), undefined, failed),
       };
     },

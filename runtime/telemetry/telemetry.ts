@@ -65,6 +65,8 @@ export interface SpanOptions {
 export interface Span {
   /** Identifies the span for other processes; `undefined` if the span is not sampled. */
   readonly context: TraceContext | undefined;
+  /** @internal Runs the program's code with this span as the active one. */
+  readonly activate?: (<Result>(run: () => Result) => Result) | undefined;
   /** Ends the span. `error`: the code of the error if the operation failed. `attributes` are added. Call this once. */
   end(error?: string, attributes?: SpanOptions["attributes"]): void;
 }

@@ -1,9 +1,11 @@
 import type { Visitor } from "../../access/visitor.ts";
+import type { TraceContext } from "../../protocol/shared/trace-context.ts";
 import type { Caller } from "../callers/callers.ts";
 import type { Answered, Incoming } from "../exchange.ts";
 import type { Problem } from "../problem.ts";
 import { withCommonHeaders } from "../requests/cross-origin.ts";
 import { mediaTypes } from "../requests/headers.ts";
+import { formatTraceparent } from "../requests/traceparent.ts";
 
 /** A command or query that one of the program's routes makes as its caller. */
 export interface RouteCall {
@@ -44,21 +46,22 @@ export interface AdmittedSender {
 
 /**
  * Turns each call into a request to the API, so that it meets the same checks and quotas, and shows in the same metrics and log.
- * `incoming` is the route's own request.
+ * The second argument is the route's own request, and `trace` its span.
  */
 export function callsAs(
   sender: Sender,
-  incoming: Incoming,
+  { peer, headers }: Incoming,
+  trace: TraceContext | undefined,
   basePath: string,
   answer: (incoming: Incoming, ofRoute: OfRoute) => Promise<AnsweredOrFailed>,
 ): CallAsSender {
-  const { peer, headers } = incoming;
+  const traceparent = trace === undefined ? headers["traceparent"] : formatTraceparent(trace);
   return async ({ kind, name, frame, idempotencyKey }) => {
     const request: Incoming = {
       method: "POST",
       target: `${basePath}/${kind === "command" ? "commands" : "queries"}/${name}`,
       // The other headers are about the route's own body and answer. The function `user` sees them all in `sender`.
-      headers: { "content-type": mediaTypes.bytes, traceparent: headers["traceparent"] },
+      headers: { "content-type": mediaTypes.bytes, traceparent },
       peer,
       async body(arrived) {
         arrived(frame.length);

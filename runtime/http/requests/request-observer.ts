@@ -1,7 +1,7 @@
 import type { TraceContext } from "../../protocol/shared/trace-context.ts";
 import { httpMetrics } from "../../telemetry/http-metrics.ts";
 import type { Logger } from "../../telemetry/logging.ts";
-import type { Observe, Recorder, Span, SpanOptions, Telemetry } from "../../telemetry/telemetry.ts";
+import type { Observe, Recorder, Span, SpanOptions, Telemetry, Tracer } from "../../telemetry/telemetry.ts";
 import type { UnsentAnswers } from "../callers/unsent-answers.ts";
 import type { Incoming, Reply } from "../exchange.ts";
 import { parseTraceparent } from "./traceparent.ts";
@@ -70,6 +70,10 @@ export class RequestObserver {
     const fields = { method, route, status, code: codeOf(reply), durationMs: Number(elapsedMs.toFixed(2)) };
     const line = { member: this.#member, event: "request", ...fields, address, user, traceId };
     this.#logger.info(line, "a request was answered");
+  }
+
+  get tracer(): Tracer | undefined {
+    return this.#recorder?.tracer;
   }
 
   detach(): void {

@@ -14,5 +14,9 @@ export function parseTraceparent(header: unknown): TraceContext | undefined {
   };
 }
 
+export function formatTraceparent({ traceId, spanId, flags }: TraceContext): string {
+  return [[0], traceId, spanId, [flags]].map((bytes) => Buffer.from(bytes).toString("hex")).join("-");
+}
+
 const FIELDS = /^([\da-f]{2})-([\da-f]{32})-([\da-f]{16})-([\da-f]{2})(-|$)/;
 const ZEROS = /^0+$/;
