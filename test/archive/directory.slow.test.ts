@@ -181,6 +181,7 @@ test("a restore says whether its key is missing, wrong or needless, and creates 
   expect(await attempt()).toEqual(saying(2, "is encrypted: set HAWSER_BACKUP_KEY"));
   vi.stubEnv("HAWSER_BACKUP_KEY", KEY.toUpperCase());
   expect(await attempt()).toEqual(saying(2, "with another key"));
+  expect(JSON.stringify(await attempt())).not.toContain("--at ");
   expect(existsSync(at("restored"))).toBe(false);
   vi.stubEnv("HAWSER_BACKUP_KEY", undefined);
   writeSecret(at("key"), `\uFEFF${KEY}\r\n`);

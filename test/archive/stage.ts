@@ -129,9 +129,12 @@ export async function restored(...args: string[]): Promise<string> {
 
 /** Runs the first command that a message prints. */
 export async function paste(message: string): Promise<void> {
-  const [, from, to, args = ""] = /`(?:mv (\S+) (\S+) && )?hawser restore (.*?)`/.exec(message) ?? [];
-  if (from !== undefined && to !== undefined) renameSync(from, to);
-  expect(await restore(...args.split(" "))).toMatchObject({ code: 0 });
+  const [, line = ""] = /`(hawser restore .*?)`/.exec(message) ?? [];
+  for (const command of line.split(" && ")) {
+    const [program, from = "", ...args] = command.split(" ");
+    if (program === "mv") renameSync(from, args.join(" "));
+    else expect(await restore(...args)).toMatchObject({ code: 0 });
+  }
 }
 
 /** Moves the wall clock. Returns a function that moves it to another distance from the true time. */

@@ -29,19 +29,24 @@ export function restoreAdvice(place: StorePlace, view: ArchiveView | undefined, 
   const live = view?.tree.live ?? [];
   const { directory, clusterFlags } = place;
   const last = [...(place.isOnDisk ? ["--on-disk"] : []), ...(situation.takesOver ? ["--take-over"] : [])];
-  const commands = (before: string, flags: readonly string[]) => {
+  const commands = (flags: readonly string[], move?: string) => {
     const choices = live.length > 1 ? live.map(({ nodes }) => ["--chain", nodes[0].chain.name]) : [[]];
-    const lines = choices.map((choice) => ["hawser restore", quoted(place.archive), ...flags, ...choice, ...last]);
-    return lines.map((words) => `\`${before}${words.join(" ")}\``).join(" or ");
+    const restore = (...words: string[]) => ["hawser restore", quoted(place.archive), ...words].join(" ");
+    const lines = choices.map((choice) => {
+      // The store is moved only if the archive can replace it, so the line can be repeated, as after a missing key.
+      const before = move === undefined ? [] : [restore("--check", ...choice), move];
+      return [...before, restore(...flags, ...choice, ...last)].join(" && ");
+    });
+    return lines.map((line) => `\`${line}\``).join(" or ");
   };
   // Each takeover raises the number, so no earlier advice has used the name.
   const suffix = `-${view === undefined ? "restored" : view.record.number + 1}`;
   if (directory !== undefined) {
-    const move = situation.isEmpty ? "" : `mv ${quoted(directory)} ${quoted(`${directory}.before${suffix}`)} && `;
-    return `run ${commands(move, ["--data", quoted(directory)])}, and start again`;
+    const move = situation.isEmpty ? undefined : `mv ${quoted(directory)} ${quoted(`${directory}.before${suffix}`)}`;
+    return `run ${commands(["--data", quoted(directory)], move)}, and start again`;
   }
   if (clusterFlags === undefined)
-    return `run ${commands("", [])} with the flags for an empty store (hawser restore --help), and start on that store`;
+    return `run ${commands([])} with the flags for an empty store (hawser restore --help), and start on that store`;
   const prefix = situation.isEmpty ? clusterFlags.prefix : clusterFlags.prefix.replace(/\/?$/, `${suffix}/`);
   // Only the members together know whether one of them has a snapshot that is newer than the archive.
   const mayRestoreItself = situation.takesOver || situation.code !== undefined;
@@ -52,7 +57,7 @@ export function restoreAdvice(place: StorePlace, view: ArchiveView | undefined, 
   const flags = Object.entries({ ...clusterFlags, prefix }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, quoted(value)],
   );
-  return `stop all members, run ${commands("", flags)} on this machine, and start them with ETCD_PREFIX=${quoted(prefix)}`;
+  return `stop all members, run ${commands(flags)} on this machine, and start them with ETCD_PREFIX=${quoted(prefix)}`;
 }
 
 /** Quotes a text for a shell, which would take the `&` of an address for its own. */

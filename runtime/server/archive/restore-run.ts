@@ -60,9 +60,12 @@ export async function withIntactFiles<Result>(
   if (plan !== undefined) sayWhatIsLeftOut(tree, wanted, say);
   let keyError: Error | undefined;
   for (let lostClaimCount = 0; plan !== undefined;) {
-    announce(plan, say);
+    // With a wrong key every further plan fails too, and advice about its missing snapshots would mislead.
+    if (keyError === undefined) announce(plan, say);
     try {
-      return await read(plan, damaged.size);
+      const result = await read(plan, damaged.size);
+      if (keyError !== undefined) announce(plan, say);
+      return result;
     } catch (error) {
       if (error instanceof NotLeaderError && ++lostClaimCount < CLAIMS_MAX) {
         say("The restore has lost its claim on the store, and starts over.");
