@@ -155,7 +155,7 @@ export class Calls {
     }
     const release = signal && onAbort(signal, () => this.#handlers.aborted(call, signal.reason));
     const watched = this.#handlers.watch?.(call.kind);
-    call.trace = watched?.trace;
+    call.trace ??= watched?.trace;
     call.attachment = { release, watched, onShown, onCommitted } satisfies Attachment;
   }
 }

@@ -12,7 +12,7 @@ import { type ArchiveView, chosenEntry, mayRestoreItself, UNNAMED } from "../ser
 import type { ContinuousBackupOptions } from "../server/archive/options.ts";
 import { archiveToRead } from "../server/archive/options.ts";
 import { unreadArchive } from "../server/archive/owner-guard.ts";
-import { refusedRestore, takeOverCode } from "../server/archive/owner-refusals.ts";
+import { refusedRestore, restoreCode } from "../server/archive/owner-refusals.ts";
 import { readEnds, readView } from "../server/archive/read-tree.ts";
 import { restoreAdvice, type StorePlace } from "../server/archive/restore-advice.ts";
 import type { Moment } from "../server/archive/restore-archive.ts";
@@ -22,6 +22,7 @@ import type { RestoreTarget } from "../server/backup/fill-store.ts";
 import { memberBackup } from "../server/backup/member-backup.ts";
 import { fillFromBackup } from "../server/backup/restore.ts";
 import { limits } from "../server/limits.ts";
+import { withTimeout } from "../shell/with-timeout.ts";
 import type { Logger } from "../telemetry/logging.ts";
 import type { Certificates } from "./certificates.ts";
 import { etcdOptionsOf, membershipOf, membersOf, mustExist } from "./membership.ts";
@@ -106,6 +107,11 @@ class AutoRestore {
   async #readArchive(): Promise<ArchiveView | undefined> {
     do {
       try {
+        // Requests to a silent archive take a minute to fail.
+        const listing = this.#archive.chains();
+        if ((await withTimeout(listing, limits.archiveStartTimeoutMs)) === undefined)
+          this.#announce(unreadArchive(`the archive ${this.#archive.name} has not answered in time`, true));
+        await listing;
         return await readView(this.#archive);
       } catch (error) {
         if (!(error instanceof EngineError && error.code === "ERR_STORE_UNAVAILABLE")) throw error;
@@ -117,14 +123,16 @@ class AutoRestore {
 
   /** A member's snapshots show that the service is not new, so the archive may only seem empty. */
   async #startEmpty(view: ArchiveView, [newest]: readonly SnapshotHead[]): Promise<void> {
-    if (newest === undefined) return this.#say(`The store has no data, and ${this.#archive.name} has no state.`);
+    const finding = `the store has no data, and ${this.#archive.name} has no state`;
+    if (newest === undefined && !mustExist(this.#server.settings)) return this.#say(finding);
     if (await this.#target.hasData()) return;
+    if (newest === undefined) throw new EngineError("ERR_STORE_REPLACED", `${finding}. ${NOTHING_FOUND}`);
     const restore = restoreAdvice({ ...this.#place(), archive: newest.path }, view, {
       isEmpty: true,
       takesOver: false,
     });
     const sentences = [
-      `the store has no data, and ${this.#archive.name} has no state, but this member has a snapshot of entry ${newest.history.index} of ${new Date(newest.atUnixMs).toJSON()}`,
+      `${finding}, but this member has a snapshot of entry ${newest.history.index} of ${new Date(newest.atUnixMs).toJSON()}`,
       "Mount the archive's disk",
       `If its files are lost, and this member has the newest snapshot, ${restore}`,
       "For a new service, give SNAPSHOTS an empty directory",
@@ -178,16 +186,21 @@ class AutoRestore {
   }
 
   async #wait(problem: string): Promise<void> {
-    const { log, signal, waitsFor } = this.#server;
+    this.#announce(problem);
+    await delay(limits.archiveRetryMs, undefined, { signal: this.#server.signal });
+  }
+
+  #announce(problem: string): void {
+    const { log, waitsFor } = this.#server;
     if (problem !== this.#problem) log.warn({ event: "archiveAwaited", problem }, "the restore waits");
     this.#problem = problem;
     waitsFor(problem);
-    await delay(limits.archiveRetryMs, undefined, { signal });
   }
 
   #place(): Omit<StorePlace, "archive"> {
     const { clusterFlags } = this.#backup;
-    return { directory: undefined, clusterFlags, isCluster: true, isOnDisk: this.#target.loadTables !== undefined };
+    const isOnDisk = this.#target.loadTables !== undefined;
+    return { directory: undefined, clusterFlags, isCluster: true, isOnDisk, hasAutoRestore: false };
   }
 
   readonly #say = (text: string): void => this.#server.log.info({ event: "restoring" }, text);
@@ -204,8 +217,7 @@ function takeOverFor(
   view: ArchiveView,
   { owner = UNNAMED, takeOver }: ContinuousBackupOptions,
 ): TakeOver {
-  if (!mayRestoreItself(view.record, owner) && takeOver !== takeOverCode(view, owner))
-    throw refusedRestore(view, owner);
+  if (!mayRestoreItself(view.record, owner) && takeOver !== restoreCode(view, owner)) throw refusedRestore(view, owner);
   return takingOver(archive, view.record, owner);
 }
 
@@ -252,5 +264,7 @@ function greets(address: string, timeoutMs: number): Promise<boolean> {
   }).finally(() => socket.destroy());
 }
 
+const NOTHING_FOUND =
+  "Mount the disks of the store and of the archive, or correct DATA, ETCD and BACKUP_TO. Only for a new service, start once without MUST_EXIST";
 /** A busy leader uploads once in each `archiveEveryMs`, so a few such periods show whether one runs. */
 const ARCHIVE_TURNS = 3;

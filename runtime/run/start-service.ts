@@ -18,6 +18,7 @@ import { type Logger, safeLogger } from "../telemetry/logging.ts";
 import { checkObservation } from "../telemetry/options.ts";
 import { prometheus } from "../telemetry/prometheus.ts";
 import type { RestoringServer } from "./auto-restore.ts";
+import { withCallbackOrigins } from "./callback-origins.ts";
 import { claimsTypeOf } from "./claims-type.ts";
 import { Credentials } from "./credentials.ts";
 import { withDevClaims } from "./dev-claims.ts";
@@ -84,11 +85,12 @@ export interface PreparedService extends Pick<StartedService, "logger" | "reload
 }
 
 /** Does everything that comes before the server loads. Nothing is left running if it rejects. `isDev`: under `hawser dev`. */
-export function prepareService(options: ProgramOptions, settings: Settings, isDev = false): Promise<PreparedService> {
+export function prepareService(given: ProgramOptions, settings: Settings, isDev = false): Promise<PreparedService> {
   return settings.naming(async () => {
     refuseIfExportOnly();
-    const logger = options.logger ?? lineLogger(settings, process.stdout);
+    const logger = given.logger ?? lineLogger(settings, process.stdout);
     const log = safeLogger(logger);
+    const options = withCallbackOrigins(given, log);
     const credentials = new Credentials(settings, claimsTypeOf(options.stateMachine), log);
     const telemetry = prometheus();
     const telemetries = [telemetry, options.telemetry ?? []].flat();
@@ -245,7 +247,8 @@ function withRestoreAdvice(error: unknown, settings: Settings, isOnDisk: boolean
   const backup = typeof to === "string" && !to.includes("://") ? resolve(to) : to;
   const archive = backup ?? clusterFlags?.["snapshots"];
   if (!lacksState || clusterFlags === undefined || archive === undefined) return error;
-  const place = { archive, clusterFlags, directory: undefined, isCluster: true, isOnDisk };
+  const hasAutoRestore = backup !== undefined;
+  const place = { archive, clusterFlags, directory: undefined, isCluster: true, isOnDisk, hasAutoRestore };
   const advice = restoreAdvice(place, undefined, { isEmpty: false, takesOver: backup !== undefined });
   error.message += `. ${backup === undefined ? "If this member has the newest snapshot" : "With these settings"}: ${advice}`;
   return error;
@@ -293,6 +296,7 @@ export function optionsFrom(settings: Settings, program: ProgramOptions): Partia
     return settings.number(name);
   };
   const keptMs = positive("idempotencyKeptMs");
+  const backup = continuousBackupOf(settings);
   let { limits } = program;
   for (const name of ["idempotencyKeysBytesMax", "stopSnapshotTimeoutMs", "handlerCpuMsMax"] as const) {
     const value = positive(name);
@@ -305,7 +309,7 @@ export function optionsFrom(settings: Settings, program: ProgramOptions): Partia
     insecure: settings.isOn("insecure"),
     // `createServer` refuses any other text.
     stateStorage: (settings.text("stateStorage") as ServerOptions["stateStorage"]) ?? program.stateStorage,
-    continuousBackup: continuousBackupOf(settings),
+    continuousBackup: backup && { ...backup, hasAutoRestore: program.engine === undefined },
     // `createServer` refuses any other number.
     logFormatMax: settings.number("logFormatMax") as ServerOptions["logFormatMax"],
     acceptLoss: settings.acceptsLoss,

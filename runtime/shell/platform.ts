@@ -31,16 +31,6 @@ export function unobserved<Value>(read: () => Value): Value {
   }
 }
 
-/** Whether a library has called the wrapper at which the stack of this error was cut. Loggers read the clock. */
-export function isCalledByLibrary({ stack }: Error): boolean {
-  const caller = stack?.split("\n").find((line) => /^\s+at /.test(line)) ?? "";
-  return /[\\/]node_modules[\\/]|[( ]node:/.test(caller);
-}
-
-export const QUERY_CLOCK_PROBLEM: string =
-  "but a watch does not run again when only the time has changed: let the caller pass the time as an argument, " +
-  "or let a timer change a row";
-
 export interface PlatformState {
   observer: PlatformObserver | undefined;
   /** The functions that any copy of hawser has made to stand in for the platform's. */

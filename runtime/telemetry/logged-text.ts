@@ -26,7 +26,8 @@ export function loggedTimer(name: string): { readonly timer?: string; readonly t
 }
 
 /** The log text that says that a failed handler's event is retained, and where an operator finds it. */
-export function keptAdvice({ workId }: { readonly workId?: number }): string {
+export function keptAdvice({ workId, runsAlone }: { readonly workId?: number; readonly runsAlone?: true }): string {
+  if (runsAlone) return "the jobs are not combined, and run one by one";
   const [subject, command] = workId === undefined ? ["event", "timers"] : ["job", "jobs"];
   return `the ${subject} is stored and will be retried, and hawser ${command} --failed shows it`;
 }

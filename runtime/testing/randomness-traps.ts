@@ -1,4 +1,4 @@
-import { isCalledByLibrary, observePlatform, QUERY_CLOCK_PROBLEM, type Wrapper } from "../shell/platform.ts";
+import { observePlatform, type Wrapper } from "../shell/platform.ts";
 import { replaceProperty } from "../shell/replace-property.ts";
 import { setTraps } from "../shell/traps.ts";
 import { StateMachineFault } from "./fault.ts";
@@ -56,8 +56,16 @@ export function withoutRandomness<Result>(run: () => Result, skewMs: number, isQ
   return result;
 }
 
+/** Whether a library has called the wrapper at which the stack of this error was cut. Loggers read the clock. */
+function isCalledByLibrary({ stack }: Error): boolean {
+  const caller = stack?.split("\n").find((line) => /^\s+at /.test(line)) ?? "";
+  return /[\\/]node_modules[\\/]|[( ]node:/.test(caller);
+}
+
 /** Each takes memory until the call ends. The twin still reveals a later one that reaches the state. */
 const USES_MAX = 10_000;
 const CLOCK_PROBLEM = "which differs between members: take context.atUnixMs, or set a timer";
+const QUERY_CLOCK_PROBLEM =
+  "which a test cannot control: let the caller pass the time as an argument, or let a timer change a row";
 const RANDOM_PROBLEM =
   "which differs between members: take context.id, or let the client put a random value into the command";

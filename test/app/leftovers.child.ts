@@ -16,10 +16,16 @@ for (const event of ["unhandledRejection", "uncaughtException"])
   });
 
 let hasOwnBug = false;
+let isFirstCaller = true;
 await run(post(), {
   args: [],
   engine: memoryEngine(),
   user: () => ({ name: "ann", claims: { role: "User" } }),
+  authorize() {
+    if (isFirstCaller) failLater("in authorize");
+    isFirstCaller = false;
+    return true;
+  },
   runAs: { role: "System" },
   onReport() {
     if (hasOwnBug) setTimeout(thrower("a bug of onReport"));

@@ -31,6 +31,7 @@ test.each(["throw", "strict"])(
         expect.stringMatching(/^requestFailed POST \/client: .*Ban/),
         "requestFailed POST /signal: in a listener",
         "requestFailed POST /timer: in a timer",
+        "requestFailed undefined: in authorize",
         "requestFailed undefined: in onRequest",
       ]),
     );

@@ -139,9 +139,8 @@ describeWithEtcd("members that keep snapshots on their disks", () => {
 
     const { code, message } = await startLost(former.a).catch((error) => error);
     expect(code).toBe("ERR_STORE_OUTDATED");
-    const [, etcdPrefix, backupTakeOver] =
-      /ETCD_PREFIX=(\S+) AUTO_RESTORE=1 BACKUP_TAKE_OVER=([\w-]+)/.exec(message) ?? [];
-    await Promise.all([a, b].map((member) => startLost({ ...member, etcdPrefix, backupTakeOver })));
+    const [, etcdPrefix] = /ETCD_PREFIX=(\S+) AUTO_RESTORE=1\./.exec(message) ?? [];
+    await Promise.all([a, b].map((member) => startLost({ ...member, etcdPrefix })));
     expect(await commandsOf(members)).toBe("early,late");
     const choice = await restore(at("a"), "--check");
     expect(choice).toEqual(saying(2, "has snapshots of several stores"));

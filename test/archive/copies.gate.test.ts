@@ -127,7 +127,7 @@ describeWithEtcd("on etcd", () => {
     const time = new Date();
     await until(() => Date.now() > time.getTime() + 1_000);
     const { message } = await serveOnce(copied).catch((error) => error);
-    await serveOnce(copied, /BACKUP_TAKE_OVER=([\w-]+)/.exec(message)?.[1]);
+    await serveOnce(copied, /start once with BACKUP_TAKE_OVER=([\w-]+)/.exec(message)?.[1]);
     expect(await restore(at("archive"), "--check", "--at", time.toJSON())).toEqual(saying(2, "may lack changes"));
   });
 });

@@ -1,6 +1,7 @@
 /** Which store may serve with an archive. Each test follows the advice that the refusal prints. */
 import { cpSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
+import { relative } from "node:path";
 import { connect, createClient } from "hawser/client";
 import { startService } from "hawser/run";
 import { limits } from "hawser/server";
@@ -13,7 +14,7 @@ import { bytes, desk, text } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { until } from "../support/until.ts";
-import { at, commandsIn, files, freshStage, paste, restore, restored, saying } from "./stage.ts";
+import { at, commandsIn, files, freshStage, paste, restore, restored, saying, start } from "./stage.ts";
 
 beforeEach(freshStage);
 
@@ -53,7 +54,7 @@ async function refused(data: string, code: string, settings: object = {}) {
   const error = await launch({ data: at(data), ...settings }).catch((thrown) => thrown);
   expect(error.code).toBe(code);
   expect(files()).toEqual(before);
-  const backupTakeOver = /BACKUP_TAKE_OVER=([\w-]+)/.exec(error.message)?.[1];
+  const backupTakeOver = /start once with BACKUP_TAKE_OVER=([\w-]+)/.exec(error.message)?.[1];
   return { message: error.message as string, takingOver: { ...settings, backupTakeOver } };
 }
 
@@ -100,8 +101,10 @@ describe.each([
   test("an older copy does not serve, and the printed restore continues the archive's history", async () => {
     const { message } = await putBack();
     expect(message).toMatch(/This store ends with entry \d+ of .*the archive ends with entry \d+ of .*chain 000004/);
-    await paste(message);
-    expect(await serveOnce("old", "c", named)).toBe("a,b,c");
+    const pasted = await paste(message);
+    // If the operator forgets to move the store, these settings must not make it the service.
+    await refused("also-old", "ERR_STORE_OUTDATED", { ...named, ...pasted });
+    expect(await serveOnce("old", "c", { ...named, ...pasted })).toBe("a,b,c");
     expect(await commandsIn("old.before-2")).toBe("a");
     await refused("data", "ERR_STORE_OUTDATED", named);
   });
@@ -117,8 +120,8 @@ describe.each([
 
   test("a volume that was not mounted once is outdated when it returns", async () => {
     await serveOnce("volume", "a", named);
-    await paste((await refused("root-disk", "ERR_STORE_OUTDATED", { ...named, autoRestore: false })).message);
-    expect(await serveOnce("root-disk", "b", named)).toBe("a,b");
+    const { message } = await refused("root-disk", "ERR_STORE_OUTDATED", { ...named, autoRestore: false });
+    expect(await serveOnce("root-disk", "b", { ...named, ...(await paste(message)) })).toBe("a,b");
     await refused("volume", "ERR_STORE_OUTDATED", named);
     expect(await serveOnce("root-disk", "c", named)).toBe("a,b,c");
   });
@@ -265,7 +268,7 @@ test("an older copy on a new machine is told what it lacks, and can take over", 
   copy("data", "snapshot");
   await serveOnce("data", "b");
   const { message, takingOver } = await refused("snapshot", "ERR_ARCHIVE_NOT_OWNED", { backupOwner: "new-machine" });
-  expect(message).toMatch(/lacks entries.*hawser restore.*give up/);
+  expect(message).toMatch(/lacks entries.*AUTO_RESTORE=1 BACKUP_TAKE_OVER.*give up/);
   expect(await serveOnce("snapshot", "c", takingOver)).toBe("a,c");
 });
 
@@ -294,6 +297,24 @@ test("a copy that has forgotten where it left the archive's history is refused",
   await refused("old", "ERR_STORE_OUTDATED");
 });
 
+test("a program without AUTO_RESTORE gets a command for the restore, with the archive's absolute path", async () => {
+  await serveOnce("data", "a");
+  copy("data", "old");
+  await serveOnce("data", "b");
+  const continuousBackup = { to: relative(".", at("archive")), owner: "production" };
+  const { message } = await start("old", { continuousBackup }).catch((error) => error);
+  expect(message).toContain(`&& hawser restore ${at("archive")} --data`);
+  await paste(message);
+  expect(await serveOnce("old", "c")).toBe("a,b,c");
+});
+
+test("a server that finds neither its store nor its archive names both", async () => {
+  await expect(launch({ data: at("data"), mustExist: true })).rejects.toMatchObject({
+    code: "ERR_STORE_REPLACED",
+    message: expect.stringContaining(`${at("archive")} has no state. Mount the disks`),
+  });
+});
+
 test("an empty store does not become a second service", async () => {
   await serveOnce("data", "a");
   await refused("empty", "ERR_STORE_OUTDATED", { autoRestore: false });
@@ -306,7 +327,8 @@ test.each(["archive", "file"])("a restore from the %s is a fork until it takes o
   await writeFile(at("file"), started.server.backup());
   await started.stop();
   for (const data of ["fork", "other-fork"]) await restore(at(source), "--data", at(data));
-  const { takingOver } = await refused("fork", "ERR_ARCHIVE_NOT_OWNED");
+  const { message, takingOver } = await refused("fork", "ERR_ARCHIVE_NOT_OWNED");
+  expect(message).toContain("To continue the archive's history");
   expect(await serveOnce("fork", "b", takingOver)).toBe("a,b");
   expect(await serveOnce("fork", "c")).toBe("a,b,c");
   await refused("other-fork", "ERR_ARCHIVE_NOT_OWNED");

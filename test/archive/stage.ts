@@ -65,7 +65,7 @@ export async function start(data: string, more: Partial<ServerOptions> = {}): Pr
 export async function takeOver(data: string, options: Partial<ContinuousBackupOptions> = {}): Promise<Running> {
   const continuousBackup = { to: at("archive"), allowSameDisk: true, verifyBytesPerSecond: 0, ...options };
   const { message } = await start(data, { continuousBackup }).catch((error) => error);
-  const code = /BACKUP_TAKE_OVER=([\w-]+)/.exec(message)?.[1];
+  const code = /start once with BACKUP_TAKE_OVER=([\w-]+)/.exec(message)?.[1];
   return start(data, { continuousBackup: { ...continuousBackup, takeOver: code } });
 }
 
@@ -127,14 +127,16 @@ export async function restored(...args: string[]): Promise<string> {
   return commandsIn("restored");
 }
 
-/** Runs the first command that a message prints. */
-export async function paste(message: string): Promise<void> {
-  const [, line = ""] = /`(hawser restore .*?)`/.exec(message) ?? [];
-  for (const command of line.split(" && ")) {
+/** Follows the first cure that a message prints. Returns its settings. */
+export async function paste(message: string): Promise<object> {
+  const [, line] = /`(.*?)`/.exec(message) ?? [];
+  for (const command of line?.split(" && ") ?? []) {
     const [program, from = "", ...args] = command.split(" ");
     if (program === "mv") renameSync(from, args.join(" "));
     else expect(await restore(...args)).toMatchObject({ code: 0 });
   }
+  const [settings, backupTakeOver] = /AUTO_RESTORE=1(?: BACKUP_TAKE_OVER=([\w-]+))?/.exec(message) ?? [];
+  return settings === undefined ? {} : { autoRestore: true, backupTakeOver };
 }
 
 /** Moves the wall clock. Returns a function that moves it to another distance from the true time. */

@@ -85,10 +85,10 @@ test("the log of requests has the caller and the outcome, and none of the caller
 test("a command continues the trace of its request, if the caller samples it", async () => {
   const exporter = new InMemorySpanExporter();
   const tracerProvider = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] });
-  const { url } = await startBank({}, { telemetry: openTelemetry({ tracerProvider }) });
-  await post(`${url}/commands/Sign`, {}, { traceparent: `00-${traceId}-${spanId}-00` });
+  const { url } = await startBank({ user }, { telemetry: openTelemetry({ tracerProvider }) });
+  await post(`${url}/commands/Sign`, {}, { ...as("ann"), traceparent: `00-${traceId}-${spanId}-00` });
   expect(exporter.getFinishedSpans()).toEqual([]);
-  await post(`${url}/commands/Sign`, {}, { traceparent, "idempotency-key": "k" });
+  await post(`${url}/commands/Sign`, {}, { ...as("ann"), traceparent, "idempotency-key": "k" });
   const named = (name: string) => exporter.getFinishedSpans().find((span) => span.name === name);
   const request = named("POST /commands/Sign");
   expect(request).toMatchObject({ parentSpanContext: { spanId }, attributes: { "http.response.status_code": 200 } });

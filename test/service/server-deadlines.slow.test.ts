@@ -50,7 +50,7 @@ function keyed(client: Client, command: string, idempotencyKey: string): Promise
   return client.submit(Buffer.from(command), { idempotencyKey }).then((result) => Buffer.from(result).toString());
 }
 
-test("an idle server writes one entry for each deadline, and none before it", async () => {
+test("an idle server writes one entry for each deadline and one with its check, and none before it", async () => {
   const stateMachine = new Punctual();
   const server = await serve({ stateMachine, ...PATIENT });
   const client = await open(server.address);
@@ -64,7 +64,10 @@ test("an idle server writes one entry for each deadline, and none before it", as
   const [first, second] = stateMachine.fired;
   expect(first?.atUnixMs).toBeGreaterThanOrEqual(dueUnixMs);
   expect([first?.name, second?.name]).toEqual(["t0", "late"]);
-  expect(server.appliedIndex - checked).toBe(new Set([first?.index, second?.index]).size);
+  expect(first?.index).toBe(checked + 1);
+  // The second deadline's entry carries the first one's check if it follows soon.
+  expect(second?.index).toBeLessThanOrEqual(checked + 3);
+  await until(() => server.appliedIndex === (second?.index ?? 0) + 1);
 });
 
 test("more timers than one entry fires follow in the next entries, without a command", async () => {

@@ -195,7 +195,12 @@ export class ArchiveModel {
     const objection = objectionTo(candidate, view);
     const place = { archive: archive.address, directory: "data", clusterFlags: undefined };
     if (objection !== undefined)
-      throw refusalOf(objection, candidate, view, { ...place, isCluster: false, isOnDisk: false });
+      throw refusalOf(objection, candidate, view, {
+        ...place,
+        isCluster: false,
+        isOnDisk: false,
+        hasAutoRestore: false,
+      });
     return openingOf(view.tree, chain, leader, this.#faults.noReuse ? undefined : log);
   }
 

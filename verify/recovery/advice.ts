@@ -82,7 +82,11 @@ export function repairArchive(former: Code): Cure {
 export function restoreSnapshots(machine: Machine): Cure {
   return {
     advice: /(With these settings|If this member has the newest snapshot):/,
-    follow: (service, words) => followRestore(service, machine.lastWords?.split(words)[1] ?? ""),
+    async follow(service, words) {
+      // The machine was stopped before it gave up, if another one was faster.
+      for (let starts = 0; starts < STARTS_MAX && !machine.lastWords?.includes(words); starts++) await service.start();
+      await followRestore(service, machine.lastWords?.split(words)[1] ?? "");
+    },
   };
 }
 
@@ -102,3 +106,4 @@ async function followRestore(service: Deployment, advice: string): Promise<void>
 }
 
 const NOTED_LENGTH_MAX = 80;
+const STARTS_MAX = 5;

@@ -43,9 +43,7 @@ export class EntryApplier {
     if (entry.skips !== undefined) this.#skipped(entry.index);
     // A member's note lists the skipped calls.
     if (entry.service?.some(({ type }) => type === "ClearSkipped") && member.phase === "serving") notes.post();
-    // An entry that only fires deadlines leaves its outcome check to the next entry, so that a deadline costs one entry
-    // and not two.
-    if (!isWake(entry)) this.#leadership.applied();
+    this.#leadership.applied();
     if (this.#leadership.isReady) this.#parts.adminCommands.applied();
     if (entry.service !== undefined) this.#noteRetirement();
     if (isChange(entry)) snapshots.changed(byteLength);
@@ -107,10 +105,6 @@ export class EntryApplier {
 /** Whether an entry changes more than the time, the checks and the limits. */
 function isChange({ records, service }: AppliedEntry): boolean {
   return records.length > 0 || (service?.some(({ type }) => type !== "RollCall" && type !== "Limits") ?? false);
-}
-
-function isWake({ service }: AppliedEntry): boolean {
-  return service?.at(-1)?.type === "Wake";
 }
 
 /** Reports of errors that the state machine threw for earlier commands. */

@@ -27,6 +27,8 @@ export class EntryGuard {
   readonly #notes: MemberNotes;
   /** Settles when the engine has deleted the snapshots with the diverged state. */
   #snapshotsDeleted: Pending | undefined;
+  /** The last entry in which this process has skipped a call. */
+  #skippedIndex: number | undefined;
 
   constructor(member: MemberContext, notes: MemberNotes) {
     this.#member = member;
@@ -53,6 +55,7 @@ export class EntryGuard {
       this.#misread(entry) ??
       (entry.service && this.#unbuildable(entry));
     if (error !== undefined) member.procedures.run(this.#refuse(entry, error));
+    else if (entry.skips !== undefined || entry.isRefused) this.#skippedIndex = entry.index;
     return error === undefined;
   }
 
@@ -81,7 +84,7 @@ export class EntryGuard {
     if (this.#notes.isCluster && member.memberIds.length !== 1)
       this.#snapshotsDeleted = member.ask({ type: "quarantine", index: index - member.indexBase });
     member.report({ type: "diverged", index, ...(handlers.length > 0 && { handlers }) });
-    return divergedError(index, handlers);
+    return divergedError(index, handlers, index === this.#skippedIndex);
   }
 
   /**
@@ -152,18 +155,20 @@ export class EntryGuard {
   }
 }
 
-function divergedError(index: number, handlers: readonly string[]): EngineError {
+function divergedError(index: number, handlers: readonly string[], hasSkip: boolean): EngineError {
   const called = handlers.length === 0 ? "" : ` The entry calls ${handlers.join(", ")}.`;
+  const skip = hasSkip ? " If SKIP_CALLS or REFUSE_ENTRIES names it, start without that, because it was answered." : "";
   return new EngineError(
     "ERR_DIVERGED",
-    `the state machine diverges at entry ${index}: clients got other outcomes.${called} Likely causes: the code has changed ` +
+    `the state machine diverges at entry ${index}: clients got other outcomes.${called}${skip} Likely causes: the code has changed ` +
       "without a new version, or it uses a clock, randomness, a variable of a module, the machine's settings or time " +
       "zone, or another version of Node. In a cluster with a leader, start this member again, and it gets the leader's " +
       "state. Otherwise, if the code has changed, start the code that answered, and stop it cleanly. Do the same with the " +
       "former hawser and Node after an upgrade, " +
       "and import a service's generated code before libraries that store a clock or a random function. " +
       "If no single code can replay a store that was restored from the archive, run the former code with --repair-archive, " +
-      "and restore again into an empty store. To continue with this code's decisions and end all " +
+      "and restore again into an empty store. This code may refuse commands that were answered, and lose their changes, " +
+      "so copy the store before the last resort. To continue with this code's decisions and end all " +
       `sessions, set ACCEPT_DIVERGENCE=${index}, or the option acceptDivergence: ${index}`,
   );
 }

@@ -22,10 +22,10 @@ export function faultAt(problem: string, top: CallableFunction): HandlerFault {
 }
 
 /** Like `faultAt`, for a call that may still succeed. V8 runs the code that formats a stack only when the stack is read. */
-export function unreadFaultAt(problem: string, top: CallableFunction, framesMax: number = FRAMES_MAX): HandlerFault {
+export function unreadFaultAt(problem: string, top: CallableFunction): HandlerFault {
   const fault = new HandlerFault(problem);
   const { stackTraceLimit } = Error;
-  Reflect.set(Error, "stackTraceLimit", framesMax);
+  Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
   Error.captureStackTrace(fault, top);
   Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
   return fault;

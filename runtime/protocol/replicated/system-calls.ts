@@ -61,7 +61,7 @@ export interface ResumedJob {
 /** The event in which a state machine has thrown an error. */
 export type ErrorPlace = Pick<
   StateMachineReport & { type: "stateMachineError" },
-  "call" | "event" | "timer" | "workId" | "capability" | "isKept"
+  "call" | "event" | "timer" | "workId" | "capability" | "isKept" | "runsAlone"
 >;
 
 /** The part of a context that only a service reads. */

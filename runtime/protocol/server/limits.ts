@@ -63,7 +63,7 @@ export class ServerEndpointLimits {
   readonly watchBytesMax: number = 256 * MiB;
   /** Number of calls of `dependOn` in one run of a watched query. With more, the query runs again after every change. */
   readonly watchDependenciesMax: number = 4_096;
-  /** @internal How often a watched query runs again if a library has read the clock in it. Loggers do, so this is not short. */
+  /** @internal How often a watched query runs again if it has read the clock. Loggers read it, so this is not short. */
   readonly watchTimeIntervalMs: number = 5_000;
   /**
    * Bytes of results after which a server checks whether a watcher's connection has a backlog. Short answers skip the

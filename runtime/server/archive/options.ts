@@ -28,6 +28,8 @@ export interface ContinuousBackupOptions {
   readonly takeOver?: string | undefined;
   /** @internal The flags with which `hawser restore` reaches this member's store in etcd, for the advice of refusals. */
   readonly clusterFlags?: ClusterFlags | undefined;
+  /** @internal Whether the program has the setting `AUTO_RESTORE`, for the same advice. */
+  readonly hasAutoRestore?: boolean | undefined;
 }
 
 export interface CheckedContinuousBackup {
@@ -39,13 +41,25 @@ export interface CheckedContinuousBackup {
   readonly owner: string;
   readonly takeOver: string | undefined;
   readonly clusterFlags: ClusterFlags | undefined;
+  readonly hasAutoRestore: boolean;
 }
 
 /** Throws `InvalidArgumentError`. */
 export function checkContinuousBackup(options: ContinuousBackupOptions): CheckedContinuousBackup {
   checkKeys(
     options,
-    ["to", "key", "insecure", "keepDays", "verifyBytesPerSecond", "allowSameDisk", "owner", "takeOver", "clusterFlags"],
+    [
+      "to",
+      "key",
+      "insecure",
+      "keepDays",
+      "verifyBytesPerSecond",
+      "allowSameDisk",
+      "owner",
+      "takeOver",
+      "clusterFlags",
+      "hasAutoRestore",
+    ],
     "continuousBackup",
   );
   const { key } = options;
@@ -72,6 +86,7 @@ export function checkContinuousBackup(options: ContinuousBackupOptions): Checked
       owner,
       takeOver,
       clusterFlags: options.clusterFlags,
+      hasAutoRestore: options.hasAutoRestore === true,
     };
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;

@@ -24,7 +24,7 @@ import type { StorePlace } from "./restore-advice.ts";
 
 export interface GuardedStore {
   readonly replicated: ReplicatedState;
-  readonly place: Omit<StorePlace, "archive" | "clusterFlags">;
+  readonly place: Omit<StorePlace, "archive" | "clusterFlags" | "hasAutoRestore">;
   /** Lets the log record that the store owns this archive. */
   recorded(archive: OwnedArchive): void;
 }
@@ -148,8 +148,9 @@ export class OwnerGuard {
   }
 
   #refusal(objection: Objection, store: Candidate, view: ArchiveView): OwnershipError {
-    const { archive, clusterFlags } = this.#options;
-    return refusalOf(objection, store, view, { ...this.#store.place, archive: archive.address, clusterFlags });
+    const { archive, clusterFlags, hasAutoRestore } = this.#options;
+    const place = { ...this.#store.place, archive: archive.address, clusterFlags, hasAutoRestore };
+    return refusalOf(objection, store, view, place);
   }
 
   #candidate(writer: string | undefined): Candidate {

@@ -6,6 +6,7 @@ import {
   type ArchiveView,
   type Candidate,
   hasAllEntries,
+  mayRestoreItself,
   type Objection,
   type OwnerRecord,
   UNNAMED,
@@ -20,6 +21,11 @@ export class OwnershipError extends EngineError {}
 /** The value of `BACKUP_TAKE_OVER`. The next record or chain changes it, so a setting that stays behind does not repeat the takeover. */
 export function takeOverCode({ record, tree }: ArchiveView, deployment: string): string {
   return codeOf([deployment, record.number, tree.nodes[0]?.chain.name]);
+}
+
+/** The value of `BACKUP_TAKE_OVER` for `AUTO_RESTORE`. It differs, so that an outdated store that was left in place cannot take over by it. */
+export function restoreCode(view: ArchiveView, deployment: string): string {
+  return codeOf(["restore", takeOverCode(view, deployment)]);
 }
 
 /** The value of `BACKUP_TAKE_OVER` that lets a store begin its archive anew. The log then records the new archive, which changes it. */
@@ -50,9 +56,9 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
   const restore = restoreAdvice(place, view, {
     isEmpty: store.history.index === 0,
     takesOver: objection !== "otherDeployment",
-    code: takeOverCode(view, store.deployment),
+    code: mayRestoreItself(record, store.deployment) ? undefined : restoreCode(view, store.deployment),
   });
-  const takeOver = takeOverAdvice(view, store.deployment);
+  const takeOver = `start once with BACKUP_TAKE_OVER=${takeOverCode(view, store.deployment)}`;
   const forArchive = `To continue the archive's history, ${restore}`;
   const forStore = `To continue this store's history, and give up what only the archive has, ${takeOver}`;
   const forTests = place.isCluster ? FOR_TEST_CLUSTER : FOR_COPY;
@@ -76,6 +82,7 @@ function sentencesOf(objection: Objection, store: Candidate, view: ArchiveView, 
         "this store was restored, and has not taken over the archive",
         forTests,
         `Otherwise compare the time of its source: ${archivedHistory(view)}`,
+        forArchive,
         forStore,
       ];
     case "empty":
@@ -102,7 +109,7 @@ function lacksEntries(store: Candidate, { tree }: ArchiveView): boolean {
 export function refusedRestore(view: ArchiveView, deployment: string): OwnershipError {
   return new OwnershipError(
     "ERR_ARCHIVE_NOT_OWNED",
-    `the store has no data, and is not restored, because ${ownerProblem(view.record, deployment)}. ${FOR_COPY}, and fill it with hawser restore. If it replaces the lost service, ${takeOverAdvice(view, deployment)}`,
+    `the store has no data, and is not restored, because ${ownerProblem(view.record, deployment)}. ${FOR_COPY}, and fill it with hawser restore. If it replaces the lost service, start once with BACKUP_TAKE_OVER=${restoreCode(view, deployment)}`,
   );
 }
 
@@ -111,10 +118,6 @@ export function ownerProblem({ owner }: OwnerRecord, deployment: string): string
   if (owner.deployment === UNNAMED && deployment === UNNAMED)
     return "this server has no BACKUP_OWNER, so it may be any copy of the service's settings";
   return `the archive belongs to the deployment ${owner.deployment}, and this server's BACKUP_OWNER is ${deployment} (all members of a cluster need the same)`;
-}
-
-function takeOverAdvice(view: ArchiveView, deployment: string): string {
-  return `start once with BACKUP_TAKE_OVER=${takeOverCode(view, deployment)}`;
 }
 
 function archivedHistory({ tree }: ArchiveView): string {

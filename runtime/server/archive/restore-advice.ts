@@ -1,4 +1,6 @@
 /** The commands that replace a store by its archive's state. They have every value, so that an operator can paste them. */
+import { statSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { ArchiveView } from "./history/ownership.ts";
 
 /** Flags of `hawser restore`, without their dashes. */
@@ -14,14 +16,16 @@ export interface StorePlace {
   readonly clusterFlags: ClusterFlags | undefined;
   readonly isCluster: boolean;
   readonly isOnDisk: boolean;
+  /** Whether `AUTO_RESTORE` can fill the store from `archive`. */
+  readonly hasAutoRestore: boolean;
 }
 
 interface Situation {
   /** An empty store is filled where it is. Any other is kept. */
   readonly isEmpty: boolean;
   readonly takesOver: boolean;
-  /** The `BACKUP_TAKE_OVER` with which any deployment may restore itself. */
-  readonly code?: string;
+  /** The `BACKUP_TAKE_OVER` that this deployment needs to restore itself. */
+  readonly code?: string | undefined;
 }
 
 /** A clause such as "run `…`, and start again". `view` is the archive's, if it was read. */
@@ -29,35 +33,39 @@ export function restoreAdvice(place: StorePlace, view: ArchiveView | undefined, 
   const live = view?.tree.live ?? [];
   const { directory, clusterFlags } = place;
   const last = [...(place.isOnDisk ? ["--on-disk"] : []), ...(situation.takesOver ? ["--take-over"] : [])];
-  const commands = (flags: readonly string[], move?: string) => {
+  const commands = (before: string, flags: readonly string[]) => {
     const choices = live.length > 1 ? live.map(({ nodes }) => ["--chain", nodes[0].chain.name]) : [[]];
-    const restore = (...words: string[]) => ["hawser restore", quoted(place.archive), ...words].join(" ");
-    const lines = choices.map((choice) => {
-      // The store is moved only if the archive can replace it, so the line can be repeated, as after a missing key.
-      const before = move === undefined ? [] : [restore("--check", ...choice), move];
-      return [...before, restore(...flags, ...choice, ...last)].join(" && ");
-    });
-    return lines.map((line) => `\`${line}\``).join(" or ");
+    const lines = choices.map((choice) => ["hawser restore", quoted(place.archive), ...flags, ...choice, ...last]);
+    return lines.map((words) => `\`${before}${words.join(" ")}\``).join(" or ");
   };
+  // The server has the archive's key and the right user, which an operator's shell lacks. In a cluster, only the members
+  // together know whether one of them has a snapshot that is newer than the archive.
+  const restoresItself = place.hasAutoRestore && live.length <= 1;
+  const settings = `AUTO_RESTORE=1${situation.code === undefined ? "" : ` BACKUP_TAKE_OVER=${situation.code}`}`;
   // Each takeover raises the number, so no earlier advice has used the name.
   const suffix = `-${view === undefined ? "restored" : view.record.number + 1}`;
   if (directory !== undefined) {
-    const move = situation.isEmpty ? undefined : `mv ${quoted(directory)} ${quoted(`${directory}.before${suffix}`)}`;
-    return `run ${commands(["--data", quoted(directory)], move)}, and start again`;
+    const move = `mv ${quoted(directory)} ${quoted(`${directory}.before${suffix}`)}`;
+    if (!restoresItself)
+      return `run ${commands(situation.isEmpty ? "" : `${move} && `, ["--data", quoted(directory)])}, and start again`;
+    if (situation.isEmpty) return `start with ${settings}`;
+    if (isMountPoint(directory)) return `start with DATA=${quoted(join(directory, `data${suffix}`))} ${settings}`;
+    return `run \`${move}\`, and start with ${settings}`;
   }
   if (clusterFlags === undefined)
-    return `run ${commands([])} with the flags for an empty store (hawser restore --help), and start on that store`;
+    return `run ${commands("", [])} with the flags for an empty store (hawser restore --help), and start on that store`;
   const prefix = situation.isEmpty ? clusterFlags.prefix : clusterFlags.prefix.replace(/\/?$/, `${suffix}/`);
-  // Only the members together know whether one of them has a snapshot that is newer than the archive.
-  const mayRestoreItself = situation.takesOver || situation.code !== undefined;
-  if (clusterFlags["snapshots"] !== undefined && live.length <= 1 && mayRestoreItself) {
-    const code = situation.code === undefined ? "" : ` BACKUP_TAKE_OVER=${situation.code}`;
-    return `stop all members, and start them with ETCD_PREFIX=${quoted(prefix)} AUTO_RESTORE=1${code}`;
-  }
+  if (restoresItself) return `stop all members, and start them with ETCD_PREFIX=${quoted(prefix)} ${settings}`;
   const flags = Object.entries({ ...clusterFlags, prefix }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, quoted(value)],
   );
-  return `stop all members, run ${commands(flags)} on this machine, and start them with ETCD_PREFIX=${quoted(prefix)}`;
+  return `stop all members, run ${commands("", flags)} on this machine, and start them with ETCD_PREFIX=${quoted(prefix)}`;
+}
+
+/** Such a directory cannot be renamed. */
+function isMountPoint(directory: string): boolean {
+  const [own, parent] = [directory, dirname(directory)].map((path) => statSync(path, { throwIfNoEntry: false })?.dev);
+  return own !== undefined && own !== parent;
 }
 
 /** Quotes a text for a shell, which would take the `&` of an address for its own. */

@@ -103,7 +103,7 @@ test("new code that loops in an answered command cannot skip it", async () => {
   await member.launch();
   const unsure = await member.logged("handlerStuck");
   expect(unsure.msg).toContain("it may have been answered, so let a slow call finish");
-  await expect(member.start({ skipCalls: unsure.skipCalls })).rejects.toThrow("diverges");
+  await expect(member.start({ skipCalls: unsure.skipCalls })).rejects.toThrow(/diverges.*start without that/);
   expect(marksIn(stage)).toEqual([]);
   stage.setFault(undefined);
   await member.start();
