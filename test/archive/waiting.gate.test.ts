@@ -4,10 +4,11 @@ import { writeFile } from "node:fs/promises";
 import { connect } from "hawser/client";
 import type { StartedService } from "hawser/run";
 import { limits } from "hawser/server";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { DEFAULTS } from "../../runtime/run/options.ts";
 import { Settings } from "../../runtime/run/settings.ts";
 import { prepareService } from "../../runtime/run/start-service.ts";
+import { Archive } from "../../runtime/server/archive/archive.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
 import { bytes, desk, text } from "../support/desk.ts";
@@ -15,7 +16,8 @@ import { order } from "../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { stallSnapshotUploads } from "../support/stalled-uploads.ts";
 import { eventually, until } from "../support/until.ts";
-import { at, files, freshStage, restore, restored } from "./stage.ts";
+import { useLimits } from "../support/use-limits.ts";
+import { at, files, freshStage, restore, restored, shiftClock } from "./stage.ts";
 
 beforeEach(() => {
   freshStage();
@@ -121,6 +123,29 @@ test("the printed code begins a lost archive anew, and only once", async () => {
   expect(await second.waiting()).toContain("Mount its disk");
   mount();
   expect(await send(await second.started, "c")).toBe("a,b,c");
+});
+
+test("that code has expired when an older copy is put back later", async () => {
+  await serveOnce({ data: at("data") }, "a");
+  takeAway("is not mounted");
+  const first = await begin({ data: at("data") });
+  const backupTakeOver = /BACKUP_TAKE_OVER=([\w-]+)/.exec(await first.waiting())?.[1];
+  await first.stop();
+  shiftClock(2 * 3_600_000);
+  expect(await (await begin({ data: at("data"), backupTakeOver })).waiting()).toContain("Mount its disk");
+});
+
+test("a restore says soon that its archive is silent, and goes on when it answers", async () => {
+  const settings = { backupOwner: "shop", autoRestore: true };
+  await serveOnce({ data: at("data"), ...settings }, "a");
+  useLimits({ archiveStartTimeoutMs: 10 });
+  const answer = Promise.withResolvers<[]>();
+  const listing = vi.spyOn(Archive.prototype, "chains").mockReturnValueOnce(answer.promise);
+  cleanup(() => listing.mockRestore());
+  const empty = await begin({ data: at("empty"), ...settings });
+  expect(await empty.waiting()).toContain("has not answered in time");
+  answer.resolve([]);
+  expect(await send(await empty.started, "b")).toBe("a,b");
 });
 
 test("a store serves at once with its first archive, or with one at another place", async () => {

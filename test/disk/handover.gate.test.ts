@@ -50,6 +50,17 @@ describeWithEtcd("a leader with its state on disk", () => {
     expect(problemsOfServer(cluster.server("a"))).not.toHaveProperty("tables_full");
   });
 
+  test("hands over with its state in memory too, if its snapshot would not fit", async () => {
+    const cluster = await Cluster.create(etcd.endpoints);
+    const freeMiB = { a: 1_000, b: 1_000, c: 1_000 };
+    pretendFreeSpace((name) => cluster.directoryOf(name), freeMiB);
+    await cluster.startAll({ stateStorage: "memory" });
+    await cluster.grow();
+    freeMiB.a = 0;
+    await expect.poll(() => JSON.stringify(cluster.reports.a)).toMatch(/is full, so [bc] leads now/);
+    expect(problemsOfServer(cluster.server("a"))["storage_fills_up"]).toContain("SNAPSHOTS");
+  });
+
   test("is followed by a member with space, and by one without only if no other runs", async () => {
     const cluster = await Cluster.create(etcd.endpoints);
     pretendFreeSpace((name) => cluster.directoryOf(name), { a: 1_000, b: 50, c: 1_000 });

@@ -18,7 +18,7 @@ import {
   objectionTo,
 } from "./history/ownership.ts";
 import type { CheckedContinuousBackup } from "./options.ts";
-import { newArchiveCode, type OwnershipError, refusalOf, takeOverCode } from "./owner-refusals.ts";
+import { newArchiveCodes, type OwnershipError, refusalOf, takeOverCode } from "./owner-refusals.ts";
 import { readView } from "./read-tree.ts";
 import type { StorePlace } from "./restore-advice.ts";
 
@@ -135,9 +135,9 @@ export class OwnerGuard {
     const { archive, owner, takeOver } = this.#options;
     const owned = this.#store.replicated.service.archive;
     if (record.number > 0 || tree.nodes.length > 0 || owned?.name !== archive.name) return undefined;
-    const code = newArchiveCode(owned, owner);
-    if (takeOver === code) return undefined;
-    return `the archive ${archive.name} is empty, although this store has written to it. Mount its disk. If its files are lost, start once with BACKUP_TAKE_OVER=${code}`;
+    const codes = newArchiveCodes(owned, owner, Date.now());
+    if (takeOver !== undefined && codes.includes(takeOver)) return undefined;
+    return `the archive ${archive.name} is empty, although this store has written to it. Mount its disk. If its files are lost, start once with BACKUP_TAKE_OVER=${codes[0]}`;
   }
 
   #overrules(objection: Objection, view: ArchiveView): boolean {

@@ -28,9 +28,13 @@ export function restoreCode(view: ArchiveView, deployment: string): string {
   return codeOf(["restore", takeOverCode(view, deployment)]);
 }
 
-/** The value of `BACKUP_TAKE_OVER` that lets a store begin its archive anew. The log then records the new archive, which changes it. */
-export function newArchiveCode({ nonce, index }: OwnedArchive, deployment: string): string {
-  return codeOf([deployment, nonce, index]);
+/**
+ * The values of `BACKUP_TAKE_OVER` that let a store begin its archive anew, with the one to print first. The log then records the
+ * new archive, which changes them. An older copy lacks that record, so they also expire, after one or two hours.
+ */
+export function newArchiveCodes({ nonce, index }: OwnedArchive, deployment: string, unixMs: number): readonly string[] {
+  const hour = Math.floor(unixMs / 3_600_000);
+  return [hour, hour - 1].map((each) => codeOf([deployment, nonce, index, each]));
 }
 
 function codeOf(facts: readonly unknown[]): string {

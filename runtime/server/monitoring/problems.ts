@@ -38,6 +38,7 @@ export interface ProblemFacts extends ServerStatus {
   readonly startProblem?: string | undefined;
   /** The free space that `storage` leaves out. */
   readonly reserveBytes?: number | undefined;
+  readonly lacksSnapshotSpace?: boolean | undefined;
   readonly isStateGone?: boolean | undefined;
   /** See `StateStorage`. */
   readonly fullCause?: string | undefined;
@@ -257,7 +258,8 @@ function remedyOf({ limit, isHeap, isDisk }: ReachedLimit): string {
   return isHeap ? RAISE_HEAP : `raise limits.${limit}`;
 }
 
-function storageProblem({ storage, reserveBytes, stateOnDisk }: ProblemFacts): string | undefined {
+function storageProblem({ storage, reserveBytes, stateOnDisk, lacksSnapshotSpace }: ProblemFacts): string | undefined {
+  if (lacksSnapshotSpace) return "the disk of SNAPSHOTS has no space for its next snapshot. Free some before a restart";
   if (storage === undefined || storage.bytes < STORAGE_FRACTION_MAX * storage.quotaBytes) return undefined;
   const freeBytes = Math.max(0, storage.quotaBytes - storage.bytes);
   const free = freeBytes < MiB ? "less than 1 MiB" : `${Math.floor(freeBytes / MiB)} MiB`;

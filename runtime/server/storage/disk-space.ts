@@ -113,6 +113,28 @@ export class DiskSpace {
   }
 }
 
+/** The free space of a directory, measured at most a few times a second. */
+export class DiskGauge {
+  readonly #directory: string;
+  #measured = { at: Number.NEGATIVE_INFINITY, bytes: 0 };
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** A missing directory has no limit, because its owner creates it again or reports that. */
+  get freeBytes(): number {
+    const now = performance.now();
+    if (now < this.#measured.at + INTERVAL_MS) return this.#measured.bytes;
+    try {
+      this.#measured = { at: now, bytes: freeBytes(this.#directory) };
+    } catch {
+      this.#measured = { at: now, bytes: Number.POSITIVE_INFINITY };
+    }
+    return this.#measured.bytes;
+  }
+}
+
 /** RocksDB allocates 4 MiB for its MANIFEST before it writes its other files, and sessions need the rest. */
 const PLACEHOLDER_BYTES = 7 * 2 ** 20;
 const FULL_BELOW_BYTES = 24 * 2 ** 20;

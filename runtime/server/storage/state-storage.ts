@@ -1,5 +1,5 @@
 import { mkdir } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { EngineError, type SnapshotRef, type StateHome, UnavailableError } from "../../engine/consensus.ts";
 import { prepareDataDirectory, unusableDirectory } from "../../engine/data-directory.ts";
 import { keepFolder } from "../../engine/kept-files.ts";
@@ -25,7 +25,7 @@ import { removeTemporaryStores, WorkingStore } from "../../state/files/working-s
 import { type StoredState, tableStorageOf } from "../../state/stored-state.ts";
 import { limits } from "../limits.ts";
 import { restoreSnapshot, type SnapshotView, viewBeside, viewBesideOfAnyVersion } from "../snapshots/snapshot.ts";
-import { DiskSpace } from "./disk-space.ts";
+import { DiskGauge, DiskSpace } from "./disk-space.ts";
 import { FileCheck } from "./file-check.ts";
 import { programId } from "./program-id.ts";
 import { checkFitsHeap, type MoveProgress, StateMove } from "./state-move.ts";
@@ -59,6 +59,7 @@ export class StateStorage {
   readonly #options: StorageOptions;
   readonly #directory: string;
   readonly #check: FileCheck;
+  readonly #snapshotDisk: DiskGauge;
   /** The checkpoint that the snapshot of a single server names. */
   #checkpoint: CheckpointRef | undefined;
   #working: WorkingStore | undefined;
@@ -76,6 +77,7 @@ export class StateStorage {
   constructor(options: StorageOptions) {
     this.#options = options;
     this.#directory = options.home.directory;
+    this.#snapshotDisk = new DiskGauge(dirname(this.#directory));
     this.isOnDisk = options.wanted === "disk";
     const { home, state, onProblem, requestSnapshot } = options;
     const sizes = () => ({
@@ -129,7 +131,7 @@ export class StateStorage {
 
   get health(): StorageHealth {
     if (this.damage !== undefined) return "damaged";
-    const { roomBytes } = this.budget;
+    const roomBytes = this.isOnDisk ? this.budget.roomBytes : this.#roomBesideSnapshot();
     if (roomBytes < FULL_BELOW_ROOM_BYTES) return "full";
     return roomBytes < TIGHT_BELOW_ROOM_BYTES ? "tight" : "good";
   }
@@ -316,6 +318,14 @@ export class StateStorage {
       throw new UnavailableError(
         `${this.#directory} lacks space for a second copy of its files: free ${lackingMiB} MiB`,
       );
+  }
+
+  /** The space that a member with its state in memory would have left after its next snapshot. */
+  #roomBesideSnapshot(): number {
+    const { home, state } = this.#options;
+    if (home.shared === undefined) return Number.POSITIVE_INFINITY;
+    const snapshotBytes = (migratorOf(state.stateMachine)?.rowBytes ?? 0) + state.replicated.keys.bytes;
+    return this.#snapshotDisk.freeBytes - snapshotBytes;
   }
 
   #isForeign(storeId: string | undefined): boolean {
