@@ -208,7 +208,7 @@ class AutoRestore {
 
 function withoutMembers(others: readonly (readonly [name: string, address: string])[]): string {
   const members = others.map((member) => member.join("=")).join();
-  return `If such a member cannot start, give up what only it has, and start the others once with MEMBERS=${members}`;
+  return `This start goes on by itself. Only if such a member is lost for good, give up what only it has, and start the others once with MEMBERS=${members}`;
 }
 
 /** Only the recorded deployment restores by itself. */
