@@ -9,6 +9,7 @@
  */
 import nodeCrypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
+import { setTimeout as delay } from "node:timers/promises";
 import { currentOrigin } from "./origins.ts";
 import { observedTime, platformState, unobserved, type Wrapper } from "./platform.ts";
 import { replaceProperty } from "./replace-property.ts";
@@ -153,20 +154,11 @@ function randomTraps(owner: object, ownerName: string, names: readonly string[])
 
 function observedFetch(real: AnyFunction): AnyFunction {
   return function wrapper(...args) {
-    const origin = currentOrigin();
-    if (origin?.refuseFetch === undefined) return real.apply(this, args);
-    origin.refuseFetch(wrapper);
-    return unansweredRequest(...(args as Parameters<typeof fetch>));
+    const refusal = currentOrigin()?.refuseFetch?.(wrapper);
+    if (refusal === undefined) return real.apply(this, args);
+    // A loop that retries without a pause would otherwise block the server, live and in each replay.
+    return delay(FETCH_REFUSAL_MS, undefined, { ref: false }).then(() => Promise.reject(refusal));
   };
-}
-
-/** Only its signal ends it. After a rejection a program may retry without a pause, or exit, and would do so in each replay too. */
-function unansweredRequest(request: string | URL | Request, options?: RequestInit): Promise<never> {
-  return new Promise((_, reject) => {
-    const signal = options?.signal ?? (request as Partial<Request>).signal;
-    signal?.throwIfAborted();
-    signal?.addEventListener("abort", () => reject(signal.reason), { once: true });
-  });
 }
 
 function observedNow(real: AnyFunction): AnyFunction {
@@ -206,6 +198,7 @@ function isObserved(): boolean {
   return platformState().observer !== undefined;
 }
 
+const FETCH_REFUSAL_MS = 100;
 const RANDOM_FUNCTIONS = [
   "randomUUID",
   "randomUUIDv7",

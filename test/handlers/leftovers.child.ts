@@ -37,11 +37,14 @@ function action({ tables }: ProbeContext): string {
   void Promise.resolve().then(() => void Promise.reject(new Error("a second promise")));
   setTimeout(() => tables.items.put({ number: 1, text: "too late" }));
   void (async () => {
-    for (;;) if (await fetch(`${url}/in-the-call`).catch(() => {})) return;
+    // Only a timer can end this loop.
+    const signal = AbortSignal.timeout(1);
+    do await fetch(`${url}/in-the-call`, { signal }).catch(() => {});
+    while (!signal.aborted);
   })();
   void (async () => {
     await new Promise((resolve) => setTimeout(resolve));
-    await fetch(`${url}/after-the-call`, { signal: AbortSignal.timeout(1) }).catch(() => {});
+    await fetch(`${url}/after-the-call`).catch(() => {});
     throw new Error("after a fetch");
   })();
   return "answered";

@@ -18,16 +18,17 @@ export class HandlerOrigin implements Origin {
   }
 
   failed(error: unknown): void {
-    // Such a fault has failed its call, and was reported then.
+    // Such a fault has failed its call or its `fetch`, and was reported then.
     if (!(error instanceof HandlerFault)) this.#report(`${this.#path} ${FAILED}`, error);
   }
 
   /** The call goes on, because a logger may send its lines in batches, and each member would then fail another call. */
-  refuseFetch(wrapper: Wrapper): void {
+  refuseFetch(wrapper: Wrapper): Error {
     const problem = `${this.#path} ${FETCHES}`;
     const error = unreadFaultAt(problem, wrapper);
     // A report reads the stack, which runs regular expressions and the program's code. That could change the call's result.
     inOrigin(undefined, () => inMicrotask(() => this.#report(problem, error)));
+    return error;
   }
 
   #report(problem: string, error: unknown): void {
