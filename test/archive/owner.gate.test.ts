@@ -1,5 +1,5 @@
 /** Which store may serve with an archive. Each test follows the advice that the refusal prints. */
-import { cpSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { relative } from "node:path";
 import { connect, createClient } from "hawser/client";
@@ -8,6 +8,7 @@ import { limits } from "hawser/server";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { problemOf } from "../../runtime/run/process-control.ts";
 import { Archive } from "../../runtime/server/archive/archive.ts";
+import { loggedText } from "../../runtime/telemetry/logged-text.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
 import { bytes, desk, text } from "../support/desk.ts";
@@ -148,6 +149,7 @@ describe.each([
     await order(client, "c");
     await expect.poll(() => started.server.status().continuousBackup?.problem).toContain("Mount its disk");
     expect(existsSync(at("archive"))).toBe(false);
+    expect(loggedText(started.server.status().continuousBackup?.problem ?? "")).toMatch(/TAKE_OVER=take-\w{12}$/);
     mount();
     await ship(started, "d");
     await expect.poll(() => started.server.status().continuousBackup).toEqual({ ageMs: 0 });
@@ -229,6 +231,20 @@ test("another deployment that has started on an empty mount point exits before i
   mount();
   await expect(stopAfterCommand(staging)).rejects.toMatchObject({ code: "ERR_ARCHIVE_NOT_OWNED" });
   expect(files()).toEqual(before);
+});
+
+test("a leader writes nothing if the disk is unmounted just before a chain's first file", async () => {
+  await serveOnce("data", "a");
+  const { writeOrigin } = Archive.prototype;
+  const spy = vi.spyOn(Archive.prototype, "writeOrigin").mockImplementationOnce(function (this: Archive, ...args) {
+    renameSync(at("archive"), at("disk"));
+    mkdirSync(at("archive"));
+    return writeOrigin.apply(this, args);
+  });
+  cleanup(() => spy.mockRestore());
+  const { server } = await launch({ data: at("data") });
+  await expect.poll(() => server.status().continuousBackup?.problem).toContain("Mount its disk");
+  expect(readdirSync(at("archive"))).toEqual([]);
 });
 
 test("an upload does not create the folder of its chain", async () => {

@@ -33,11 +33,11 @@ function hasRandomCase(text: string, share: number): boolean {
 
 const hidden = "(hidden)";
 /**
- * Matches two things whose punctuation makes them look like keys: a stack frame in a local file, and one of Node's flags for
- * sizes with its value.
+ * Matches three things whose punctuation makes them look like keys: a stack frame in a local file, one of Node's flags for
+ * sizes with its value, and a takeover code.
  */
 const harmless =
-  /((?: {4}|\()at (?:[^\n(/]{1,200}\(|async )?(?:file:\/\/\/|node:|\/|[A-Z]:\\)[^\n?:]{1,500}(?::[^\n?:]{1,500})??:\d+:\d+\)?|--max-[a-z-]{1,20}-size=(?:\d{1,9}|MIB)\b)/;
+  /((?: {4}|\()at (?:[^\n(/]{1,200}\(|async )?(?:file:\/\/\/|node:|\/|[A-Z]:\\)[^\n?:]{1,500}(?::[^\n?:]{1,500})??:\d+:\d+\)?|--max-[a-z-]{1,20}-size=(?:\d{1,9}|MIB)\b|BACKUP_TAKE_OVER=take-[0-9a-f]{12}\b)/;
 /** Matches `user:password@` in a URL. */
 const urlCredentials = /\/\/[^\s"'/][^\s"']*@/g;
 /** Matches the host of a URL, because people write `tcp://` before a key, too. */

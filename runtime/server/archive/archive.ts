@@ -110,10 +110,10 @@ export class Archive {
     return bytes && isEncrypted(bytes);
   }
 
-  /** Only this creates a chain's folder, so that no later upload begins the chain anew on another disk. */
+  /** Only this creates a chain's folder, and only beside an owner's record, so that no upload begins a chain in a bare mount point. */
   async writeOrigin(chain: Chain, origin: Origin): Promise<void> {
     const path = originPath(chain);
-    await this.#place.makeFolder?.(chain.name).catch(this.#unavailable);
+    await this.#place.makeFolder?.(chain.name, OWNER_FOLDER).catch(this.#unavailable);
     await this.#place.write(path, await sealPlain(path, encodeOriginMessage(origin))).catch(this.#unavailable);
   }
 
@@ -135,7 +135,7 @@ export class Archive {
     const number = before.number + 1;
     const path = ownerPath(number);
     const owner: Owner = { ...store, type: "Owner", atUnixMs: Date.now(), nonce: newEpoch() };
-    await this.#place.makeFolder?.(OWNER_FOLDER).catch(this.#unavailable);
+    if (before.number === 0) await this.#place.makeFolder?.(OWNER_FOLDER).catch(this.#unavailable);
     await this.#place.create(path, await sealPlain(path, encodeOwnerMessage(owner))).catch(this.#unavailable);
     // The write's own result would not do: its retry fails at the file of its first try.
     if ((await this.#ownerIn(path))?.nonce === owner.nonce) return { number, owner };

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { lchown, link, open, readdir, readFile, rename, rm, rmdir, stat } from "node:fs/promises";
+import { lchown, link, mkdir, open, readdir, readFile, rename, rm, rmdir, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { errorCodeOf, makeDirectory, syncDirectory } from "../../engine/data-directory.ts";
 import type { Place } from "./place.ts";
@@ -13,9 +13,17 @@ export function directoryPlace(directory: string): Place {
   const namesIn = (folder: string) => lookUp(join(root, folder), (path) => readdir(path)).catch(ifMissing([]));
   return {
     name: root,
-    async makeFolder(folder) {
-      await makeDirectory(root);
-      await makeDirectory(join(root, folder));
+    async makeFolder(folder, sibling) {
+      if (sibling === undefined) {
+        await makeDirectory(root);
+        await makeDirectory(join(root, folder));
+        return;
+      }
+      // The path leads through the sibling, so one system call checks and creates. An unmount cannot come between the two.
+      await mkdir(`${root}/${sibling}/../${folder}`, { mode: 0o700 }).catch((error) => {
+        if (errorCodeOf(error) !== "EEXIST") throw error;
+      });
+      await syncDirectory(root);
     },
     async write(path, bytes) {
       const target = join(root, path);

@@ -4,8 +4,8 @@ export interface Place {
   readonly name: string;
   /** Whether the files travel to another machine without TLS. */
   readonly isInClearText?: boolean;
-  /** Given if a file needs its folder to exist. */
-  makeFolder?(folder: string): Promise<void>;
+  /** Given if a file needs its folder to exist. With `sibling`, it rejects unless the place has that folder at that moment. */
+  makeFolder?(folder: string, sibling?: string): Promise<void>;
   /** Stores a whole file durably, or nothing. A write that rejects may have stored it, or may yet do so. */
   write(path: string, bytes: Uint8Array): Promise<void>;
   /** Like `write`, but leaves an existing file as it is. Read the file to learn which of several writers has won. */

@@ -1,6 +1,8 @@
 /** The commands that replace a store by its archive's state. They have every value, so that an operator can paste them. */
-import { statSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { accessSync, constants, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { errorCodeOf } from "../../engine/data-directory.ts";
 import type { ArchiveView } from "./history/ownership.ts";
 
 /** Flags of `hawser restore`, without their dashes. */
@@ -49,7 +51,7 @@ export function restoreAdvice(place: StorePlace, view: ArchiveView | undefined, 
     if (!restoresItself)
       return `run ${commands(situation.isEmpty ? "" : `${move} && `, ["--data", quoted(directory)])}, and start again`;
     if (situation.isEmpty) return `start with ${settings}`;
-    if (isMountPoint(directory)) return `start with DATA=${quoted(join(directory, `data${suffix}`))} ${settings}`;
+    if (!isReplaceable(directory)) return `start with DATA=${quoted(join(directory, `data${suffix}`))} ${settings}`;
     return `run \`${move}\`, and start with ${settings}`;
   }
   if (clusterFlags === undefined)
@@ -62,10 +64,17 @@ export function restoreAdvice(place: StorePlace, view: ArchiveView | undefined, 
   return `stop all members, run ${commands("", flags)} on this machine, and start them with ETCD_PREFIX=${quoted(prefix)}`;
 }
 
-/** Such a directory cannot be renamed. */
-function isMountPoint(directory: string): boolean {
-  const [own, parent] = [directory, dirname(directory)].map((path) => statSync(path, { throwIfNoEntry: false })?.dev);
-  return own !== undefined && own !== parent;
+/** Whether the directory can be renamed, and this process can create another in its place. */
+function isReplaceable(directory: string): boolean {
+  const missing = randomUUID();
+  try {
+    accessSync(dirname(directory), constants.W_OK);
+    // This always fails, but with another code across a mount. The devices would not show a bind mount.
+    renameSync(join(directory, missing), join(dirname(directory), missing));
+    return true;
+  } catch (error) {
+    return errorCodeOf(error) === "ENOENT";
+  }
 }
 
 /** Quotes a text for a shell, which would take the `&` of an address for its own. */
