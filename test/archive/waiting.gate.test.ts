@@ -135,6 +135,21 @@ test("that code has expired when an older copy is put back later", async () => {
   expect(await (await begin({ data: at("data"), backupTakeOver })).waiting()).toContain("Mount its disk");
 });
 
+test("that code begins no second archive if the first one was back at the start", async () => {
+  await serveOnce({ data: at("data") }, "a");
+  const mount = takeAway("is not mounted");
+  const first = await begin({ data: at("data") });
+  const backupTakeOver = /BACKUP_TAKE_OVER=([\w-]+)/.exec(await first.waiting())?.[1];
+  await first.stop();
+  mount();
+  const service = await launch({ data: at("data"), backupTakeOver });
+  await until(() => service.server.status().continuousBackup?.ageMs === 0);
+  takeAway("is not mounted");
+  await send(service, "b");
+  await expect.poll(() => service.server.status().continuousBackup?.problem).toContain("Mount its disk");
+  expect(files()).toEqual([]);
+});
+
 test("a restore says soon that its archive is silent, and goes on when it answers", async () => {
   const settings = { backupOwner: "shop", autoRestore: true };
   await serveOnce({ data: at("data"), ...settings }, "a");

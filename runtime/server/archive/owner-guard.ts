@@ -136,7 +136,9 @@ export class OwnerGuard {
     const owned = this.#store.replicated.service.archive;
     if (record.number > 0 || tree.nodes.length > 0 || owned?.name !== archive.name) return undefined;
     const codes = newArchiveCodes(owned, owner, Date.now());
-    if (takeOver !== undefined && codes.includes(takeOver)) return undefined;
+    // The code says that the files are lost, which is wrong if this process has seen them.
+    const hasSeenFiles = (this.#admittedUnder?.number ?? 0) > 0;
+    if (takeOver !== undefined && codes.includes(takeOver) && !hasSeenFiles) return undefined;
     return `the archive ${archive.name} is empty, although this store has written to it. Mount its disk. If its files are lost, start once with BACKUP_TAKE_OVER=${codes[0]}`;
   }
 
