@@ -199,7 +199,7 @@ describeWithBrowser("the page", () => {
     const order = await page.locator("h1, h2").allTextContents();
     expect(order.slice(1, 5)).toEqual(["a", "Problems", "Service", "Load"]);
     const client = await open(served, { acknowledge: "explicit" });
-    for (let count = 0; count < 4; count++) await client.submit(Buffer.from(`send ${client.sessionId} news`));
+    for (let count = 0; count < 3; count++) await client.submit(Buffer.from(`send ${client.sessionId} news`));
     await trouble.getByText("1 session has reached the limit of unacknowledged requests").waitFor();
     const item = trouble.getByRole("listitem").filter({ hasText: "1 session has reached" });
     await item.getByText("What to do").click();

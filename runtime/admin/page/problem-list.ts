@@ -45,7 +45,7 @@ export class ProblemList {
 
   #fullSessions(full: number): HTMLLIElement {
     const [who, whom] = full === 1 ? ["1 session has", "it"] : [`${formatNumber(full)} sessions have`, "them"];
-    const text = `${who} reached the limit of unacknowledged requests: further requests to ${whom} are lost. `;
+    const text = `${who} reached the limit of unacknowledged requests: one more ends ${whom}. `;
     return element(
       "li",
       {},

@@ -39,7 +39,7 @@ export type StateMachineReport =
       readonly capability?: string;
       /** Set if the service stores the event and retries its handler. */
       readonly isKept?: true;
-      /** @internal Set if `combine` has failed, which is not retried. */
+      /** Set if `combine` has failed, which is not retried. */
       readonly runsAlone?: true;
       /** Index of the log entry that was being applied; `undefined` for a query. */
       readonly index?: number | undefined;
