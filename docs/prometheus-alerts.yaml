@@ -224,7 +224,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          description: Clients are disconnected or slow, and do not acknowledge server requests. At 10,000 a session misses further ones, and the admin page marks it.
+          description: Clients are disconnected or slow, and do not acknowledge server requests. At 10,000 the admin page marks the session, and one more ends it.
           runbook_url: '{{ or $externalLabels.hawser_docs "node_modules/hawser/docs" }}/operating/problems.md#clients'
       - alert: WorkFails
         expr: max by (job) (increase(hawser_server_work_attempts_total{outcome="failed"}[15m]) > 0 or (hawser_server_work_attempts_total{outcome="failed"} > 0 unless hawser_server_work_attempts_total{outcome="failed"} offset 15m))

@@ -261,7 +261,7 @@ export const alerts: readonly Alert[] = [
     expression: "max by (job) (hawser_server_server_requests_pending) >= 10000",
     for: "10m",
     meaning:
-      "Clients are disconnected or slow, and do not acknowledge server requests. At 10,000 a session misses further ones, and the admin page marks it.",
+      "Clients are disconnected or slow, and do not acknowledge server requests. At 10,000 the admin page marks the session, and one more ends it.",
   },
   {
     name: "WorkFails",
