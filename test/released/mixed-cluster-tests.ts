@@ -86,6 +86,8 @@ async function openCluster(sources: () => string, storage: Storage) {
       SNAPSHOTS_ADDRESS: `http://127.0.0.1:${await freePort()}`,
       SNAPSHOTS_IN_ETCD: "false",
       BACKUP_TO: tools.at("archive"),
+      // As the upgrade notes say. Today's member has that name by default.
+      ...(name === "old" && { BACKUP_OWNER: "unnamed" }),
     });
     processes.push(process);
     running.set(name, { process, ...(await process.serving()) });
