@@ -21,3 +21,21 @@ test.each(["zmtp", "zeromq"])(
     expect(child.status).toBe(0);
   },
 );
+
+test("a process exits cleanly although its state machine has kept a long query from zeromq", () => {
+  const program = `
+    import { connect } from "hawser/client";
+    import { startServer } from "hawser/server";
+    import { memoryEngine } from "hawser/server/memory";
+    import { zeromq } from "hawser/transport/zeromq";
+    const keep = (bytes) => (globalThis.kept = bytes);
+    const stateMachine = { apply: keep, query: keep, snapshot: () => [], async restore() {} };
+    const member = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), transport: zeromq };
+    await using server = await startServer({ ...member, stateMachine });
+    await using client = await connect({ members: { a: server.address } });
+    await client.query(new Uint8Array(1_000));`;
+  const child = spawnSync(process.execPath, [...sourceFlags, "--input-type=module", "-e", program], {
+    encoding: "utf8",
+  });
+  expect(child).toMatchObject({ stderr: "", status: 0 });
+});

@@ -176,7 +176,8 @@ class ZeromqListener implements Listener {
     }
     if (peer.isDropped) return;
     if (frame.byteLength <= this.#frameBytesMax) {
-      this.#handlers.received(routingId, frame);
+      // The package's buffer may be libzmq's memory. If a server marked that as untransferable, Node would abort at its exit.
+      this.#handlers.received(routingId, Buffer.copyBytesFrom(frame));
       return;
     }
     const { byteLength } = frame;
