@@ -91,7 +91,9 @@ types:
       tree: Name
       signature: KeySignature
       uniqueFields: { type: u8, example: 1, doc: "How many of its first fields are known to be unique together, or 0." }
-      isReadByLog: { type: bool, doc: "Only hawser 0.5.0 uses it: whether a call in the log has read an index with this name." }
+      isReadByLog:
+        type: bool
+        doc: "Only hawser 0.5.0 uses it: whether a call in the log has read an index with this name."
       build: { type: BuildSummary?, doc: "Absent if the index is complete." }
 
   TableSummary:

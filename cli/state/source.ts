@@ -18,8 +18,8 @@ export const stateUsage: string = `  --limit COUNT       prints at most this man
   --functions FILE    for a directory or a backup: the module with the schema's own functions, if it has one
 ${operatorUsage}
 
-SOURCE is the admin endpoints of a running service, the data directory of a cleanly stopped one, a backup, a kept state, or a
-manifest in a member's SNAPSHOTS. A change needs the endpoint of the leader, so give those of all members.
+SOURCE is the admin endpoints of a running service, the data directory of a cleanly stopped one, a backup, a kept state,
+or a manifest in a member's SNAPSHOTS. A change needs the endpoint of the leader, so give those of all members.
 docs/operating/state.md is the guide.`;
 
 /** Where the state of a service is: at admin endpoints, or in a directory or a backup. */
