@@ -32,7 +32,7 @@ export class Snapshots {
   /** The last entry that has changed the state, and the last one that a stored snapshot is known to contain. */
   #changedIndex = 0;
   #savedIndex = 0;
-  /** How many snapshots this process has stored. One that it has loaded may be of another kind, so it meets no request. */
+  /** How many newer snapshots this process has stored. A loaded one may be of another kind, so it meets no request. */
   #storedCount = 0;
   /** The active version, and an entry since which this process knows it to be active. */
   #version = { number: 0, since: 0 };
@@ -248,7 +248,7 @@ export class Snapshots {
       this.#restsUntil = member.now + Math.max(0, member.now - began - SHORT_MS);
     if ("value" in outcome) {
       this.#hasFailed = false;
-      this.#storedCount += 1;
+      if (index > this.#savedIndex) this.#storedCount += 1;
       this.#savedIndex = Math.max(this.#savedIndex, index);
       return;
     }
