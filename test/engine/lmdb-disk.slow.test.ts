@@ -198,6 +198,9 @@ describe("a server whose log would fill the disk takes snapshots that are not du
     for (const count of [1, 2, 3, 4]) {
       request();
       await expect.poll(() => save.mock.calls.length).toBeGreaterThanOrEqual(count);
+      // A snapshot that is still being stored would meet the next request too.
+      await save.mock.results.at(-1)?.value;
+      await delay(0);
     }
     expect(reports.filter(({ type }) => type === "failed" || type === "snapshotFailed")).toEqual([]);
   });

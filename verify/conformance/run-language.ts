@@ -135,6 +135,10 @@ const notInKsy: readonly { readonly subjects: RegExp; readonly ids: RegExp }[] =
   },
   { subjects: /^(?:zraft_v[5-9]|hawserlog_v[4-9])/, ids: /\.(?:retryAfter|input\.workId)\/safe/ },
   { subjects: /^hawserlog_v[5-9]_(?:log|store)/, ids: /LogEntry\.wallClock\/safe/ },
+  {
+    subjects: /^(?:hawserlog_v[6-9]|hawserstate_v[2-9])_/,
+    ids: /(?:Response\.fingerprint|\.startedAfter|\.claimsDigest|\.laterIndex)\/safe/,
+  },
   { subjects: /^hawserowner_/, ids: /Owner\.(?:restoreIndex|restoredEpoch)\/safe/ },
   { subjects: /^signed_/, ids: /^one\.Flags\.number\/(?:range|not|safe)/ },
   { subjects: /^numbers_/, ids: /^both\.Perhaps\.(?!port)\w+\/(?:range|not|safe)|\.opaques?(?:\[0\])?\/range/ },
