@@ -35,12 +35,10 @@ test("it shows the whole service that npm start runs and kills, in at most 25 li
 
 // The tests that follow these pages put in the next version, so they would not notice a wrong one.
 test.each(["README.md", "docs/tutorials/changing-the-protocol.md"])(
-  "%s adds the first version that is not frozen",
+  "%s adds the first version that the schema lacks",
   (page) => {
-    const versions: { readonly status: string }[] = Object.values(parse(read("schema/messages.yaml")).versions);
-    expect(read(page)).toContain(
-      `+  ${versions.filter(({ status }) => status !== "draft").length + 1}: { status: draft`,
-    );
+    const versions = Object.keys(parse(read("schema/messages.yaml")).versions);
+    expect(read(page)).toContain(`+  ${versions.length + 1}: { status: draft`);
   },
 );
 

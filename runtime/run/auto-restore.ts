@@ -87,7 +87,7 @@ class AutoRestore {
       // The sign of life may come from another member of this cluster, which has restored the store in the meantime.
       if (await target.hasData()) return;
       const advice =
-        "Correct DATA, ETCD or ETCD_PREFIX, which all members must share. If this server is to be a copy, give it no BACKUP_TO";
+        "Correct DATA, or ETCD and ETCD_PREFIX on every member. If this server is to be a copy, give it no BACKUP_TO";
       throw new EngineError("ERR_STORE_REPLACED", `the store has no data, but the service runs: ${sign}. ${advice}`);
     }
     const source = directory === undefined ? "archive" : await this.#agreeOnSource(view, heads);
