@@ -53,8 +53,8 @@ test("its commands change the protocol, call a server, test a codec, and begin a
     replace: {
       "npm ci && npm start": "npm run build",
       "npm test": "true",
-      "  7: {": `  ${newestVersion + 1}: {`,
-      "since: 7": `since: ${newestVersion + 1}`,
+      "  8: {": `  ${newestVersion + 1}: {`,
+      "since: 8": `since: ${newestVersion + 1}`,
     },
   });
   expect(commands.at(-1)).toContain("npm run dev");

@@ -9,8 +9,8 @@ import { followPage } from "../support/follow-page.ts";
 /** Follows the tutorial in a copy of the checkout. `replace` exchanges some of its commands. */
 export async function followTutorial(folder: string, replace: Readonly<Record<string, string>> = {}): Promise<void> {
   // The tutorial's version stands for the next one, so that a change of the protocol need not change this test.
-  const withVersion = ["  7: {", "since: 7", "sendSince(7", "Max=7", "1..7", "->7", "<-7"];
-  const versions = withVersion.map((text) => [text, text.replace("7", String(newestVersion + 1))]);
+  const withVersion = ["  8: {", "since: 8", "sendSince(8", "Max=8", "1..8", "->8", "<-8"];
+  const versions = withVersion.map((text) => [text, text.replace("8", String(newestVersion + 1))]);
   await followPage("docs/tutorials/changing-the-protocol.md", {
     folder,
     replace: { ...Object.fromEntries(versions), ...replace },
