@@ -1,10 +1,12 @@
 protocol: echo
 doc: The calls that the benchmark makes in every toolkit. echo.proto has the same ones.
 
-frame: { tag: u8 }
+frame:
+  header: { length: length<u32>, kind: tag<u8> }
 
 types:
   Id: { type: u16, example: 1, doc: "Pairs a request with its answers." }
+
   Account:
     doc: A small record.
     struct:
@@ -16,6 +18,7 @@ types:
 messages:
   request:
     Echo: { tag: 1, doc: "Asks for the same accounts.", fields: { id: Id, accounts: "list<u16, Account>" } }
+
     List:
       tag: 2
       doc: Asks for accounts, one in each answer.
@@ -23,6 +26,7 @@ messages:
         id: Id
         first: { type: u32, example: 1, doc: "The number of the first account." }
         count: { type: u32, example: 2, doc: "How many accounts." }
+
   response:
     Echoed: { tag: 1, doc: "Has the accounts of the request.", fields: { id: Id, accounts: "list<u16, Account>" } }
     Listed: { tag: 2, doc: "Has the next account.", fields: { id: Id, account: Account } }

@@ -183,7 +183,7 @@ export async function generateInMemory(
 }
 
 async function warnOfOmittedFlows(document: SchemaDocument, output: CommandOutput): Promise<void> {
-  const { callableFlows } = await import("../../codegen/emit/typescript/calls/callable-flows.ts");
+  const { callableFlows } = await import("../../codegen/plan/callable-flows.ts");
   const { lowerSchema } = await import("../../codegen/model/lower.ts");
   for (const omission of callableFlows(lowerSchema(document)).omissions) output.printError(`warning: ${omission}`);
 }

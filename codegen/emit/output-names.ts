@@ -1,7 +1,8 @@
 /** Everything that can be generated from a schema: the argument of `--emit`, and a short description. */
 export const outputSummaries = {
   typescript: "messages.ts with the types, codec.ts with the codecs, json.ts and stream.ts",
-  calls: "calls.ts: typed clients and servers for the flows, with hawser/calls; needs typescript",
+  calls: "typed clients and servers for the flows, beside the output typescript, python, go or java",
+  zeromq: "their link for pyzmq, pebbe/zmq4 or JeroMQ; needs calls, and python, go or java",
   react: "react.ts: the hooks of a service in the short form; needs typescript",
   go: "<protocol>/*.go: a package for Go, with types, encoders and decoders",
   python: "<protocol>/*.py: a package for Python, with types, encoders and decoders",
@@ -26,4 +27,4 @@ export const outputNames: readonly OutputName[] = Object.keys(outputSummaries) a
  * `--emit all` leaves these out. Projects rely on the set of files that it writes, and their builds would pick up new files
  * in another language.
  */
-export const namedOnly: readonly OutputName[] = ["calls", "react", "rust", "java", "c"];
+export const namedOnly: readonly OutputName[] = ["calls", "zeromq", "react", "rust", "java", "c"];

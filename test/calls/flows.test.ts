@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { callableFlows } from "../../codegen/emit/typescript/calls/callable-flows.ts";
+import { callableFlows } from "../../codegen/plan/callable-flows.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 

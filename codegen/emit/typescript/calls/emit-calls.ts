@@ -1,49 +1,39 @@
 import { commentText } from "../../../model/documentation.ts";
 import type { Family, Model } from "../../../model/model.ts";
 import { camelCase, pascalCase } from "../../../model/naming.ts";
-import { serviceOf } from "../../../model/service-model.ts";
+import { callableFlows } from "../../../plan/callable-flows.ts";
 import { isVersioned } from "../../../plan/frame-parts.ts";
-import { type RecordDeclaration, shapesOf, type Variant } from "../../../plan/shapes.ts";
+import { type FamilyCalls, type PlannedFlow, recordIn } from "../../../plan/plan-calls.ts";
+import { type RecordDeclaration, shapesOf } from "../../../plan/shapes.ts";
 import { frameEnd } from "../../../stream/frame-ends.ts";
 import type { GeneratedFile, GenerateOptions } from "../../generated-file.ts";
-import { Unsupported } from "../../unsupported.ts";
+import { plannedCalls } from "../../planned-calls.ts";
 import { narrowedTypes } from "../narrowed-types.ts";
 import { printSourceFile } from "../source-file.ts";
-import { type CallableFlow, callableFlows } from "./callable-flows.ts";
-import { flowRows, methodName, negotiationOf } from "./flow-rows.ts";
+import { flowRows, methodName, negotiationText } from "./flow-rows.ts";
 
 /** Emits `calls.ts`: for each family with requests, the types of its clients and handlers, and its flows as data. */
 export function emitCalls(model: Model, options: GenerateOptions): readonly GeneratedFile[] {
-  const { flows, omissions } = callableFlows(model);
-  if (flows.length === 0 && serviceOf(model) !== undefined) {
-    throw new Unsupported("the output calls is for protocols. A service's calls go through the sessions of its client");
-  }
-  if (flows.length === 0) {
-    const reasons = omissions.join(" ") || "Add one to flows, such as get: { ask: Get, answer: [Found], match: id }";
-    throw new Unsupported(`the output calls needs a flow that can be called. ${reasons}`);
-  }
-  const pairs = new Map(flows.map(({ requests, answers }) => [requests, answers]));
-  const hasStreams = [...pairs].flat().some((family) => !("reason" in frameEnd(model, family)));
+  const families = plannedCalls(model, options);
+  const hasStreams = families
+    .flatMap(({ requests, answers }) => [requests, answers])
+    .some((family) => !("reason" in frameEnd(model, family)));
   const statements = [
     'import type * as calls from "hawser/calls";',
     `import * as codec from "./codec${options.importExtension}";`,
     `import type * as messages from "./messages${options.importExtension}";`,
     ...(hasStreams ? [`import * as stream from "./stream${options.importExtension}";`] : []),
-    ...omissions.map((omission) => `\n// ${omission}`),
-    ...[...pairs].map(([requests, answers]) => {
-      const own = flows.filter((flow) => flow.requests === requests);
-      return familyText(model, requests, answers, own);
-    }),
+    ...callableFlows(model).omissions.map((omission) => `\n// ${omission}`),
+    ...families.map((family) => familyText(model, family)),
   ];
   return [{ name: "calls.ts", text: printSourceFile(statements, options) }];
 }
 
-function familyText(model: Model, requests: Family, answers: Family, flows: readonly CallableFlow[]): string {
+function familyText(model: Model, calls: FamilyCalls): string {
+  const { requests, answers, flows, versions, negotiation } = calls;
   const name = pascalCase(requests.name);
   const context = `context: calls.FlowContext<${name}Types>`;
-  const negotiation = negotiationOf(model, flows);
-  const ofCalls = flows.flatMap(({ ask, more = [], cancel }) => [ask, ...more, cancel?.ask, negotiation?.ask]);
-  const oneWay = variantsOf(model, requests).filter((variant) => !ofCalls.includes(variant.name));
+  const oneWay = calls.oneWay.map((name) => ({ name, record: recordOf(model, requests, name) }));
   const handlers = [
     ...flows.map((flow) => handlerText(model, flow, context)),
     ...oneWay.map((variant) => {
@@ -60,7 +50,6 @@ function familyText(model: Model, requests: Family, answers: Family, flows: read
       ),
     ),
   );
-  const versions = model.versions.map(({ number }) => number);
   return `
 ${commentText(`A client that sends the family \`${requests.name}\`.`)}
 export type ${name}Client = calls.CallClient<${name}Types>;
@@ -90,16 +79,15 @@ export const ${requests.name}Calls: calls.Calls<${name}Types> = {
   requests: ${codecText(model, requests)},
   answers: ${codecText(model, answers)},
   flows: [
-${flows.flatMap((flow) => flowRows(model, flow, negotiation !== undefined)).join("\n")}
+${flows.flatMap(flowRows).join("\n")}
   ],
-  hasOneWay: ${oneWay.length > 0},${negotiation === undefined ? "" : `\n  negotiation: ${negotiation.text},`}
+  hasOneWay: ${oneWay.length > 0},${negotiation === undefined ? "" : `\n  negotiation: ${negotiationText(negotiation)},`}
 };`;
 }
 
-function methodText(model: Model, flow: CallableFlow): string {
+function methodText(model: Model, flow: PlannedFlow): string {
   const ask = recordOf(model, flow.requests, flow.ask);
-  const choosesIds = [...flow.matching.values()].every(({ match, ids }) => match === undefined || ids !== undefined);
-  const id = ask.fields.find(({ name }) => choosesIds && name === flow.match);
+  const id = ask.fields.find(({ name }) => flow.choosesIds && name === flow.match);
   const type = `messages.${ask.name}`;
   const optional = id === undefined ? '"type"' : `"type" | "${id.name}"`;
   const isEmpty = flow.more === undefined && ask.fields.every((field) => field === id);
@@ -112,7 +100,7 @@ function methodText(model: Model, flow: CallableFlow): string {
   return member(flow.doc ?? ask.doc, `readonly ${methodName(flow)}: ${signature};`);
 }
 
-function handlerText(model: Model, flow: CallableFlow, context: string): string {
+function handlerText(model: Model, flow: PlannedFlow, context: string): string {
   const ask = recordOf(model, flow.requests, flow.ask);
   const answer = resultTypes(model, flow, flow.answer).join(" | ");
   const result =
@@ -124,7 +112,7 @@ function handlerText(model: Model, flow: CallableFlow, context: string): string 
 }
 
 /** The types of answers as a server gives them. */
-function resultTypes(model: Model, flow: CallableFlow, answers: readonly string[]): readonly string[] {
+function resultTypes(model: Model, flow: PlannedFlow, answers: readonly string[]): readonly string[] {
   const counterIn = (name: string) => (flow.counting?.answers.includes(name) ? flow.counter : undefined);
   return answers.map((name) => givenType(model, flow.answers, name, [flow.match, counterIn(name)]));
 }
@@ -155,12 +143,6 @@ function decodedType(model: Model, record: RecordDeclaration): string {
   return `messages.${narrowedTypes(model).exact(record.name)}`;
 }
 
-function variantsOf({ all }: Model, family: Family): readonly Variant[] {
-  return shapesOf(all).declared("union", { kind: "union", name: family.typeName }).variants;
-}
-
-function recordOf(model: Model, family: Family, message: string): RecordDeclaration {
-  const variant = variantsOf(model, family).find(({ name }) => name === message);
-  if (variant === undefined) throw new Error(`the family ${family.name} has no message ${message}`);
-  return variant.record;
+function recordOf({ all }: Model, family: Family, message: string): RecordDeclaration {
+  return recordIn(shapesOf(all), family, message);
 }

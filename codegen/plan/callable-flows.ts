@@ -1,11 +1,11 @@
-import { acceptedValues, isAcceptedText } from "../../../model/accepted-values.ts";
-import { answerFamilies, askFamilies, familiesInModel } from "../../../model/flow-messages.ts";
-import { isTag } from "../../../model/frame.ts";
-import { baseOf } from "../../../model/measure.ts";
-import type { Family, Flow, Model, Part, VersionModel } from "../../../model/model.ts";
-import { propertiesOf } from "../../../plan/fields.ts";
-import { familyIn, findMessage } from "../../../plan/frame-parts.ts";
-import { framedMessage } from "../../../plan/framed-messages.ts";
+import { acceptedValues, isAcceptedText } from "../model/accepted-values.ts";
+import { answerFamilies, askFamilies, familiesInModel } from "../model/flow-messages.ts";
+import { isTag } from "../model/frame.ts";
+import { baseOf } from "../model/measure.ts";
+import type { Family, Flow, Model, Part, VersionModel } from "../model/model.ts";
+import { propertiesOf } from "./fields.ts";
+import { familyIn, findMessage } from "./frame-parts.ts";
+import { framedMessage } from "./framed-messages.ts";
 
 /** A flow that gets a method. */
 export interface CallableFlow extends Flow {
@@ -20,7 +20,7 @@ export interface CallableFlow extends Flow {
   readonly counting: (IdRange & { readonly field: string; readonly answers: readonly string[] }) | undefined;
 }
 
-/** These properties become part of a `Flow` of hawser/calls. */
+/** Without `match` only the order pairs answers with calls. Without `ids` the caller gives each id. */
 export interface Matching {
   readonly match?: string;
   readonly ids?: IdRange | undefined;
