@@ -55,23 +55,34 @@ export class AdapterProcess {
 
   /** Sends a line, and returns the line that answers it. Throws AdapterError. */
   ask(request: string): Promise<string> {
-    this.#child.stdin.write(`${request}\n`);
-    return this.#withTimeout("answer", async () => {
-      const next = await this.#answers.next();
-      if (next.done) throw new AdapterError(`the adapter ${await this.#exit}`);
-      return next.value;
-    });
+    this.send(request);
+    return this.#withTimeout("answer", () => this.nextLine());
+  }
+
+  send(line: string): void {
+    this.#child.stdin.write(`${line}\n`);
+  }
+
+  /** Waits without a time limit. Throws AdapterError. */
+  async nextLine(): Promise<string> {
+    const next = await this.#answers.next();
+    if (next.done) throw new AdapterError(`the adapter ${await this.#exit}`);
+    return next.value;
+  }
+
+  /** Like `awaitExit`, for an adapter that must print nothing more. */
+  async finish(): Promise<void> {
+    this.#child.stdin.end();
+    const next = await this.#withTimeout("exit", () => this.#answers.next());
+    if (!next.done) throw new AdapterError(`the adapter printed an extra answer: ${shortened(next.value)}`);
+    await this.awaitExit();
   }
 
   /** Ends the input, and throws AdapterError unless the adapter exits cleanly. Sanitizers report leaks in this way. */
-  finish(): Promise<void> {
+  async awaitExit(): Promise<void> {
     this.#child.stdin.end();
-    return this.#withTimeout("exit", async () => {
-      const next = await this.#answers.next();
-      if (!next.done) throw new AdapterError(`the adapter printed an extra answer: ${shortened(next.value)}`);
-      const exit = await this.#exit;
-      if (this.#child.exitCode !== 0) throw new AdapterError(`the adapter ${exit}`);
-    });
+    const exit = await this.#withTimeout("exit", () => this.#exit);
+    if (this.#child.exitCode !== 0) throw new AdapterError(`the adapter ${exit}`);
   }
 
   /** Also kills the adapter's children, because commands such as `go run` start the real program as one. */

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   type Command,
+  CommandError,
   type CommandOutput,
   type ExitCode,
   type ParsedOptions,
@@ -13,6 +14,7 @@ import type { FamilyCodecs } from "../frames/family-codecs.ts";
 import { requireJavaPackage } from "../generate/generate.ts";
 import { onInterrupt } from "../on-interrupt.ts";
 import { loadSchemaFile } from "../schema/schema-file.ts";
+import type { Adapter, LinkName } from "./calls/adapter.ts";
 import type { GeneratedTarget } from "./generated-codec.ts";
 import { languageNames } from "./languages.ts";
 import { defaultTimeoutSeconds, timeoutSecondsMax } from "./limits.ts";
@@ -20,7 +22,7 @@ import type { ConformanceOptions } from "./run-conformance.ts";
 
 export const conformCommand: Command = {
   name: "conform",
-  summary: "test a codec in any language against a schema's vectors",
+  summary: "test a codec, or a client and a server, in any language against a schema",
   usage: `Asks a codec to decode and encode the schema's test vectors, and prints each difference. With --language it generates,
 builds and tests hawser's code. For any other codec it starts PROGRAM, an adapter that answers each line of JSON on its
 standard input with one on its standard output:
@@ -30,6 +32,9 @@ standard input with one on its standard output:
 
 It can also answer {"id","error":"why"} or {"id","skip":"why"}. docs/protocols/conformance.md has an example.
 
+With --calls it tests a client and a server in conversations that it makes from the schema's flows, such as late answers
+and a close in mid-stream. docs/reference/call-adapters.md describes the adapter for those.
+
 Usage:
   hawser conform OPTIONS --language NAME
   hawser conform OPTIONS -- PROGRAM [ARGUMENT...]
@@ -37,6 +42,7 @@ Usage:
 Options:
   --schema FILE            the schema of the protocol (required)
   --language NAME          ${languageNames.join(", ")}
+  --calls LINK             test the calls over tcp or zeromq, in place of the codec
   --generated DIR          test the code that hawser generate has written to DIR, in place of new code
   --java-package NAME      the package that hawser generate was given
   --only PATTERN           run only these tests, such as 'v2/*' or '*/client.*'; can be repeated
@@ -50,6 +56,7 @@ if the code cannot be built, or the adapter cannot be used.
 
 Examples:
   hawser conform --schema sensor.yaml --language go
+  hawser conform --schema stock.yaml --language python --calls tcp
   hawser conform --schema sensor.yaml -- python3 adapter.py`,
 
   async run(args, output) {
@@ -63,12 +70,18 @@ Examples:
         "conform needs --schema FILE, and either --language NAME or -- and the command that starts an adapter",
       );
     const target = targetOf(schema, values);
-    const options = optionsOf(values);
+    const [options, link] = [optionsOf(values), linkOf(values)];
     const document = await loadSchemaFile(schema, output);
     if (document === undefined) return 1;
     const { FamilyCodecs } = await import("../frames/family-codecs.ts");
     const codecs = await FamilyCodecs.load(document, schema);
-    if (target !== undefined) return testGenerated(codecs, target, options, output);
+    if (target !== undefined) return testGenerated(codecs, target, link, options, output);
+    if (link !== undefined) {
+      const { startAdapter } = await import("./calls/adapter.ts");
+      const [program = "", ...rest] = command;
+      const start = () => startAdapter({ program, args: rest, timeoutSeconds: options.timeoutSeconds }, output);
+      return testCalls(codecs, link, start, options, output);
+    }
     const { runConformance } = await import("./run-conformance.ts");
     const { testCases } = await import("./test-cases.ts");
     return runConformance(codecs, testCases(codecs, values["exact-errors"] ?? false), command, options, output);
@@ -78,10 +91,11 @@ Examples:
 async function testGenerated(
   codecs: FamilyCodecs,
   target: GeneratedTarget,
+  link: LinkName | undefined,
   options: ConformanceOptions,
   output: CommandOutput,
 ): Promise<ExitCode> {
-  const { buildCodec } = await import("./generated-codec.ts");
+  const { buildCalls, buildCodec } = await import("./generated-codec.ts");
   const { generatedTests } = await import("./generated-tests.ts");
   const { runConformance } = await import("./run-conformance.ts");
   // Generated code imports custom functions by a relative path, which must not lead through a link.
@@ -90,6 +104,11 @@ async function testGenerated(
   using _ = onInterrupt(removeFolder);
   let exitCode: ExitCode | undefined;
   try {
+    if (link !== undefined) {
+      const start = await buildCalls(codecs.model, target, { link, ...options }, folder, output);
+      exitCode = start === undefined ? 1 : await testCalls(codecs, link, start, options, output);
+      return exitCode;
+    }
     const built = await buildCodec(codecs.model, target, folder, output);
     if (built === undefined) return 1;
     const tests = generatedTests(codecs, built.check, output.printError);
@@ -103,6 +122,22 @@ async function testGenerated(
         `${target.generated} must come from this state of the schema; if not, run hawser generate again`,
       );
   }
+}
+
+async function testCalls(
+  codecs: FamilyCodecs,
+  link: LinkName,
+  start: () => Promise<Adapter>,
+  options: ConformanceOptions,
+  output: CommandOutput,
+): Promise<ExitCode> {
+  const { planCalls } = await import("../../codegen/plan/plan-calls.ts");
+  const { conversationTests } = await import("./calls/conversation-tests.ts");
+  const { runConformance } = await import("./run-conformance.ts");
+  const families = planCalls(codecs.model);
+  if (typeof families === "string") throw new CommandError(families);
+  const tests = conversationTests(codecs, families, { link, start, timeoutMs: options.timeoutSeconds * 1000 });
+  return runConformance(codecs, tests, [], options, output);
 }
 
 type Values = ParsedOptions<typeof conformOptions>["values"];
@@ -120,6 +155,12 @@ function targetOf(schema: string, values: Values): GeneratedTarget | undefined {
   return undefined;
 }
 
+function linkOf({ calls, "exact-errors": exactErrors }: Values): LinkName | undefined {
+  if (calls !== undefined && exactErrors) throw usageError("conform", "--exact-errors is for codecs, not for --calls");
+  if (calls === undefined || calls === "tcp" || calls === "zeromq") return calls;
+  throw usageError("conform", `--calls takes tcp or zeromq, not ${calls}`);
+}
+
 function optionsOf(values: Values): ConformanceOptions {
   const { only = [], update = false, "known-failures": knownFailuresPath } = values;
   if (update && knownFailuresPath === undefined) throw usageError("conform", "--update needs --known-failures FILE");
@@ -135,6 +176,7 @@ function optionsOf(values: Values): ConformanceOptions {
 const conformOptions = {
   schema: { type: "string" },
   language: { type: "string", multiple: true },
+  calls: { type: "string" },
   generated: { type: "string" },
   "java-package": { type: "string" },
   only: { type: "string", multiple: true },

@@ -10,6 +10,8 @@ import { pythonDriver } from "../../codegen/drivers/python/python-driver.ts";
 import { rustDriver } from "../../codegen/drivers/rust/rust-driver.ts";
 import { problemInTypeScript } from "../../codegen/drivers/typescript.ts";
 import type { GeneratedFile } from "../../codegen/emit/generated-file.ts";
+import type { OutputName } from "../../codegen/emit/output-names.ts";
+import { plannedCalls } from "../../codegen/emit/planned-calls.ts";
 import { loadCodecFile } from "../../codegen/load-codec.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { reasonOf, writeOutput } from "../../codegen/output.ts";
@@ -18,6 +20,8 @@ import * as wire from "../../runtime/wire/index.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { generateInMemory } from "../generate/generate.ts";
 import { packageOptions } from "../generate/package-options.ts";
+import { type Adapter, type LinkName, startAdapter } from "./calls/adapter.ts";
+import { callsDrivers } from "./calls/calls-drivers.ts";
 import type { CaseCheck } from "./generated-tests.ts";
 import type { LanguageName } from "./languages.ts";
 import { compilerOutputBytesMax } from "./limits.ts";
@@ -39,27 +43,65 @@ export interface BuiltCodec {
 /** Builds generated code with its driver in an empty folder. Returns `undefined` after it has printed the schema's errors. */
 export async function buildCodec(
   model: Model,
-  { schema, language, generated, javaPackage }: GeneratedTarget,
+  target: GeneratedTarget,
   folder: string,
   output: CommandOutput,
 ): Promise<BuiltCodec | undefined> {
-  const driver = language === "typescript" ? undefined : drivers[language];
-  if (driver !== undefined) await requireCompiler(driver);
+  const placed = await placeCode(model, target, [], folder, output);
+  if (placed === undefined) return undefined;
+  const { codec, out } = placed;
+  if (target.language === "typescript") return { check: await typeScriptCheck(model, join(out, "codec.ts")) };
+  const driver = drivers[target.language];
+  for (const step of driver.write(folder, [codec])) await compile(step, folder, output);
+  return { check: driverCheck(driver, codec), command: driver.command(folder, codec) };
+}
+
+/** Like `buildCodec`, for the calls. Returns the function that starts an adapter. */
+export async function buildCalls(
+  model: Model,
+  target: GeneratedTarget,
+  { link, timeoutSeconds }: { readonly link: LinkName; readonly timeoutSeconds: number },
+  folder: string,
+  output: CommandOutput,
+): Promise<(() => Promise<Adapter>) | undefined> {
+  const driver = callsDrivers[target.language];
+  if (driver === undefined && target.language !== "typescript")
+    throw new CommandError(`--calls needs typescript, python, go or java, because ${target.language} has no calls`);
+  const hasZeromq = link === "zeromq" && driver !== undefined;
+  const placed = await placeCode(model, target, hasZeromq ? ["calls", "zeromq"] : ["calls"], folder, output);
+  if (placed === undefined) return undefined;
+  if (driver === undefined) {
+    const { typeScriptAdapter } = await import("./calls/typescript-adapter.ts");
+    const module = await loadModule(join(placed.out, "calls.ts"));
+    return async () => typeScriptAdapter(module);
+  }
+  const calls = { ...placed.codec, families: plannedCalls(model, { emit: ["calls"] }), hasZeromq };
+  for (const step of driver.write(folder, calls)) await compile(step, folder, output);
+  const [program = "", ...args] = driver.command(folder, calls);
+  return () => startAdapter({ program, args, timeoutSeconds }, output);
+}
+
+/** Generates the code into the folder, or copies it there. TypeScript's can stay where it is, which is `out`. */
+async function placeCode(
+  model: Model,
+  { schema, language, generated, javaPackage }: GeneratedTarget,
+  further: readonly OutputName[],
+  folder: string,
+  output: CommandOutput,
+): Promise<{ readonly codec: DrivenCodec; readonly out: string } | undefined> {
+  if (language !== "typescript") await requireCompiler(drivers[language]);
   const own = join(folder, OUT);
   const imports = { wireImport: "hawser/wire", importExtension: ".js", javaPackage } as const;
-  const task = { schema, out: generated ?? own, emit: [language], isChecked: true, ...imports };
+  const task = { schema, out: generated ?? own, emit: [language, ...further], isChecked: true, ...imports };
   const made = await generateInMemory(task, output);
   if (made === undefined) return undefined;
   const { document, files } = made;
   if (generated === undefined) await writeOutput(own, files);
   else requireFiles(generated, files);
-  if (driver === undefined) return { check: await typeScriptCheck(model, join(task.out, "codec.ts")) };
-  if (generated !== undefined) copyCodec(generated, files, own);
+  if (generated !== undefined && language !== "typescript") copyCodec(generated, files, own);
   const path = posix.join(OUT, posix.dirname(files[0]?.name ?? ""));
   const functionsInC = packageOptions(document, task, () => {}).c?.functions;
-  const codec = { model, name: "tested", path, functionsInC };
-  for (const step of driver.write(folder, [codec])) await compile(step, folder, output);
-  return { check: driverCheck(driver, codec), command: driver.command(folder, codec) };
+  return { codec: { model, name: "tested", path, functionsInC }, out: task.out };
 }
 
 async function requireCompiler({ name, version: [program = "", ...args] }: Driver): Promise<void> {
@@ -104,10 +146,14 @@ function driverCheck(driver: Driver, codec: DrivenCodec): CaseCheck {
   };
 }
 
-async function typeScriptCheck(model: Model, path: string): Promise<CaseCheck> {
-  const exported = await loadCodecFile(path, wire).catch((cause: unknown) => {
+function loadModule(path: string): Promise<Readonly<Record<string, unknown>>> {
+  return loadCodecFile(path, wire).catch((cause: unknown) => {
     throw new CommandError(`cannot load ${path}: ${reasonOf(cause)}`, { cause });
   });
+}
+
+async function typeScriptCheck(model: Model, path: string): Promise<CaseCheck> {
+  const exported = await loadModule(path);
   const call = (name: string, ...args: unknown[]) => (exported[name] as (...args: unknown[]) => unknown)(...args);
   return async (one) => {
     const { typeName } = one.family;

@@ -18,3 +18,18 @@ export const shownLengthMax: number = 200;
 
 /** Bytes that a compiler may print. The warnings about a large schema exceed the 1 MiB that Node allows by default. */
 export const compilerOutputBytesMax: number = 67_108_864;
+
+/** How long a conversation gives a wrong message or event to come. A slower one is missed, but no right one fails. */
+export const settleMs: number = 200;
+
+/** The time limit of a call or handler that must exceed it. A busy machine must still send or start it within that time. */
+export const deadlineMs: number = 500;
+
+/** Bytes that a side without backpressure takes. It is above the runtimes' limits and the kernel's buffers together. */
+export const floodBytesMax: number = 67_108_864;
+
+/** The widest range of ids that a conversation uses up. */
+export const wrappingIdsMax: number = 1_000;
+
+/** The values that a counter needs before a DEALER takes its flow. */
+export const counterValuesMin: number = 65_536;

@@ -63,9 +63,7 @@ function selectTests(tests: readonly Test[], patterns: readonly string[]): Reado
   if (patterns.length === 0) return new Set(tests);
   const unused = patterns.find((pattern) => !tests.some(({ id }) => matches(pattern, id)));
   if (unused !== undefined)
-    throw new CommandError(
-      `--only ${unused} matches no test; ids look like v1/decode/family.Message, and * is any text`,
-    );
+    throw new CommandError(`--only ${unused} matches no test; ids look like ${tests[0]?.id}, and * is any text`);
   return new Set(tests.filter(({ id }) => patterns.some((pattern) => matches(pattern, id))));
 }
 
