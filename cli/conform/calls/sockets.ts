@@ -76,7 +76,8 @@ function zeromqSockets(cleanup: DisposableStack): Sockets {
     async write(frames) {
       // The package allows one send at a time.
       for (const frame of frames) lastSend = lastSend.then(() => raw.send([...envelope, frame]));
-      await lastSend;
+      // A client may ask for the versions while the conversation ends.
+      await lastSend.catch((error) => cleanup.disposed || Promise.reject(error));
       return true;
     },
   });
