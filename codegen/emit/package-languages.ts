@@ -31,7 +31,7 @@ export const packageLanguages: Readonly<Record<PackageLanguageName, PackageLangu
   python: {
     extension: "py",
     files:
-      /^[a-z0-9]+\/(?:(?:__init__|messages|codec|json_\w+|streams|stream_\w+|service|wire(?:_\w+)?|pattern|functions)\.py|py\.typed)$/,
+      /^[a-z0-9]+\/(?:(?:__init__|messages|codec|json_\w+|streams|stream_\w+|service|calls|call_\w+|wire(?:_\w+)?|pattern|functions)\.py|py\.typed)$/,
     packageName: python.packageName,
     valueNames: (name) => [
       python.customTypeName(name),

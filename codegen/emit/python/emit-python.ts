@@ -2,6 +2,7 @@ import type { Model } from "../../model/model.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
 import { runtimeSource } from "../runtime-source.ts";
+import { emitCalls } from "./emit-calls.ts";
 import { emitCodec } from "./emit-codec.ts";
 import { emitFlows } from "./emit-flows.ts";
 import { emitJson } from "./emit-json.ts";
@@ -14,10 +15,11 @@ import { docstring } from "./python-text.ts";
 /** Emits a package of Python with the name of the protocol: its types, encoders and decoders. */
 export function emitPython(
   model: Model,
-  { sourceName, python = {} }: Pick<GenerateOptions, "sourceName" | "python">,
+  options: Pick<GenerateOptions, "sourceName" | "python"> & Partial<Pick<GenerateOptions, "emit">>,
   // The short form sorts fields by name, so their positions are not those that its author sees, and a new field moves them.
   isKeywordOnly = false,
 ): readonly GeneratedFile[] {
+  const { sourceName, python = {} } = options;
   const messages = emitMessages(model, isKeywordOnly);
   const codec = emitCodec(model, messages.declared, isKeywordOnly);
   const [json, streams] = [emitJson(model), emitStreams(model)];
@@ -37,6 +39,7 @@ export function emitPython(
     "wire.py": runtimeSource("python/runtime/wire.py"),
     ...json.texts,
     ...streams.texts,
+    ...emitCalls(model, options),
     ...(codec.needsMatcher ? { "pattern.py": runtimeSource("python/runtime/pattern.py") } : {}),
     ...(codec.needsChecksums ? { "wire_checksums.py": runtimeSource("python/runtime/checksums.py") } : {}),
     ...(codec.needsScales ? { "wire_scales.py": runtimeSource("python/runtime/scales.py") } : {}),

@@ -24,7 +24,7 @@ ${families.map(({ family, end }) => familyFunctions(model, family, end)).join(""
   return {
     texts: {
       "streams.py": text,
-      ...Object.fromEntries(runtimeFiles.map((name) => [name, runtimeSource(`python/runtime/${name}`)])),
+      ...Object.fromEntries(streamRuntime.map((name) => [name, runtimeSource(`python/runtime/${name}`)])),
     },
     exported: families
       .flatMap(({ family: { typeName } }) => [`${snakeCase(typeName)}_decoder`, `read_${snakeCase(typeName)}s`])
@@ -37,7 +37,7 @@ function familyFunctions(model: Model, family: Family, { maxSize = defaultMaxSiz
   const unlisted = unlistedOf(family, model.all);
   const [name, message] = [snakeCase(typeName), `messages.${className(typeName)}`];
   const type = isVersioned(model) ? `tuple[${message}, messages.ProtocolVersion]` : message;
-  const table = `_${name.toUpperCase()}_END`;
+  const table = endTableName(family);
   return `
 
 ${table} = json.loads(${jsonLiteral(jsonLines(end, 114))})
@@ -68,6 +68,10 @@ def read_${name}s(
 `;
 }
 
+export function endTableName({ typeName }: Family): string {
+  return `_${snakeCase(typeName).toUpperCase()}_END`;
+}
+
 function lineFunction({ line }: Model): string {
   if (line === undefined) return "";
   return `
@@ -81,4 +85,4 @@ def to_line(frame: bytes) -> bytes:
 `;
 }
 
-const runtimeFiles: readonly string[] = ["stream_decoder.py", "stream_line.py", "stream_search.py"];
+export const streamRuntime: readonly string[] = ["stream_decoder.py", "stream_line.py", "stream_search.py"];

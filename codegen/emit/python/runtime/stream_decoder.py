@@ -1,8 +1,10 @@
 """Cuts a stream of bytes into frames, by the instructions that the generator has written, and decodes them."""
 
 import contextlib
+import struct
 import weakref
 from collections.abc import AsyncIterable, Buffer, Callable, Generator, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from functools import partial
 from typing import Any, Protocol, cast
 
@@ -70,6 +72,7 @@ class StreamDecoder[Message]:
         self._on_skip = on_skip
         self._unlisted = unlisted
         self._stream = _Stream()
+        self._length = None if on_skip is not None else _FixedLength.of(frame_end["instructions"])
 
     def feed(self, data: Buffer) -> Iterator[Message]:
         """Copies the next bytes of the stream. The result reads the messages that are complete."""
@@ -91,7 +94,16 @@ class StreamDecoder[Message]:
         Without ``on_skip`` it raises WireError for a bad frame. If the end of this frame is known, the next call goes
         on after it. Otherwise each later call raises the same error.
         """
-        return self._read(self)
+        stream, length = self._stream, self._length
+        data = stream.data
+        if length is None or len(data) < length.end or stream.is_refused or stream.error is not None:
+            return self._read(self)
+        size = length.unpack(data, length.start)[0] * length.times + length.more
+        # The instructions deal with each frame that is incomplete or wrong.
+        if not length.end <= size <= len(data) or size > self._max_size or not length.has_constants(data):
+            return self._read(self)
+        stream.finder = stream.walk = stream.trial = None
+        return self._decode(data.take_bytes(size))
 
     def read_as[Other](self, family: Callable[[], StreamDecoder[Other]]) -> Other | None:
         """Like ``read``, for a frame of another family: ``decoder.read_as(server_message_decoder)``.
@@ -164,10 +176,7 @@ class StreamDecoder[Message]:
                 self._refuse_rest()
             return None
         stream.finder.begin()
-        with memoryview(stream.data) as view:
-            frame = view[:size].tobytes()
-        del stream.data[:size]
-        return family._decode(frame)
+        return family._decode(stream.data.take_bytes(size))
 
     def _refuse_rest(self) -> None:
         data, finder = self._stream.data, self._stream.finder
@@ -325,6 +334,54 @@ class MessageReader[Message]:
 
 
 _streams: weakref.WeakKeyDictionary[Any, _Stream] = weakref.WeakKeyDictionary()
+
+
+@dataclass(frozen=True, slots=True)
+class _FixedLength:
+    """A length at a fixed place in the header. It cuts a frame several times as fast as the instructions do."""
+
+    unpack: Callable[[Buffer, int], tuple[int, ...]]
+    start: int
+    end: int
+    times: int
+    more: int
+    """The frame has ``length * times + more`` bytes."""
+    constants: Sequence[tuple[int, bytes]]
+
+    @staticmethod
+    def of(instructions: Sequence[Instruction]) -> _FixedLength | None:
+        """None if the end of a frame depends on anything but such a length and constants."""
+        found = last_read = None
+        bit, times, more = 0, 1, 0
+        constants: list[tuple[int, bytes]] = []
+        for step in instructions:
+            op = step["op"]
+            if op == "end":
+                return found
+            if op == "expect" and bit % 8 == 0:
+                constants.append((bit // 8, bytes(step["bytes"])))
+                bit += 8 * len(step["bytes"])
+            elif op in ("read", "skip"):
+                last_read, times, more = (bit, step) if op == "read" else None, 1, 0
+                bit += step["bits"]
+            elif op == "scale" and found is None and (times, more) == (1, 0):
+                times, more = step["times"], step["more"]
+            elif op == "length" and found is None and last_read is not None:
+                start, read = last_read
+                order, code = {"big": ">", "little": "<"}.get(read["order"]), _UNSIGNED_CODES.get(read["bits"])
+                if start % 8 or order is None or code is None:
+                    return None
+                unpack = struct.Struct(order + (code.lower() if read["isSigned"] else code)).unpack_from
+                found = _FixedLength(unpack, start // 8, bit // 8, times, bit // 8 - more, constants)
+            else:
+                return None
+        return None
+
+    def has_constants(self, data: bytearray) -> bool:
+        return not self.constants or all(data.startswith(constant, at) for at, constant in self.constants)
+
+
+_UNSIGNED_CODES = {8: "B", 16: "H", 32: "I", 64: "Q"}
 
 
 class _FrameEnds(Exception):
