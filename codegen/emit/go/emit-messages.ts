@@ -4,6 +4,7 @@ import type { Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import type { Declaration, EnumDeclaration, RecordDeclaration, UnionDeclaration } from "../../plan/shapes.ts";
 import { partWireLine, tagDoc, wireParts } from "../wire-docs.ts";
+import { type Accessor, accessorsOf } from "./accessors.ts";
 import { GoWriter, quoted } from "./go-text.ts";
 import type { Library } from "./libraries.ts";
 import type { GoTypes } from "./value-types.ts";
@@ -59,13 +60,36 @@ class MessagesFile {
     if (isOpen) types.push("[*UnknownCase] for a case that the schema does not list");
     if (family === undefined) this.#begin(doc, `It is one of ${types.join(", ")}.`);
     else this.#begin(`${name} is a message of the family ${family.name}: ${types.join(", ")}.`);
-    this.#writer.line(`type ${name} interface{ is${name}() }`);
+    const accessors = accessorsOf(union, this.#types);
+    if (accessors.length === 0) this.#writer.line(`type ${name} interface{ is${name}() }`);
+    else this.#interface(name, accessors);
     for (const { record } of variants) {
       const { tags = [] } = record;
       this.#record(record, [record.doc, wireLine(...tags.map(describeTag), describeLifetime(record.lifetime))]);
       this.#marker(this.#types.text(record), name);
+      for (const accessor of accessors) this.#accessor(record, accessor);
     }
     if (isOpen) this.#marker("UnknownCase", name);
+  }
+
+  #interface(name: string, accessors: readonly Accessor[]): void {
+    this.#writer.block(`type ${name} interface`, () => {
+      this.#writer.line(`is${name}()`);
+      for (const { method, field, type } of accessors) {
+        this.#begin(`${method} returns the field ${field.name} of the header.`);
+        this.#writer.line(`${method}() ${type}`);
+      }
+    });
+  }
+
+  #accessor(record: RecordDeclaration, { method, field, type }: Accessor): void {
+    const value = field.isWrapped
+      ? this.#types.written("m", record, field.name)
+      : `m.${this.#types.field(record, field.name)}`;
+    this.#begin(`${method} returns the field ${field.name} of the header.`);
+    this.#writer.block(`func (m *${this.#types.text(record)}) ${method}() ${type}`, () =>
+      this.#writer.line(`return ${value}`),
+    );
   }
 
   #marker(type: string, owner: string): void {

@@ -149,7 +149,8 @@ function runtimeNames(): ReadonlySet<string> {
   return declaredByRuntime;
 }
 
-function free(wanted: string, taken: Set<string>): string {
+/** Adds a number to a name that is taken, and takes the result. */
+export function free(wanted: string, taken: Set<string>): string {
   let name = wanted;
   for (let number = 2; taken.has(name); number++) name = `${wanted}${number}`;
   taken.add(name);
