@@ -1,46 +1,52 @@
-"""Sets a key of the key-value store, twice by one request, and reads it: python3 client.py [HOST:PORT]"""
+"""Runs the lines "set KEY VALUE", "get KEY" and "watch KEY" of its standard input on the key-value store."""
 
+import asyncio
+import os
+import re
 import sys
 
-from connection import Connection
-from generated import kv, zraft
+from generated import kv
 from session import Session, SessionError
 
 
-def main(address: str = "127.0.0.1:7000") -> int:
-    host, port = address.rsplit(":", 1)
-    connection = Connection(host, int(port))
-    session = Session(connection)
-    print(f"session {session.session_id}, version {session.version}")
-
-    hello = kv.encode_command_message(kv.Set("greeting", "hello"))
-    first = session.submit(1, hello)
-    print(f"request 1 set greeting to hello, answer {first}")
-    session.submit(2, kv.encode_command_message(kv.Set("greeting", "bonjour")))
-    print("request 2 set greeting to bonjour")
-
-    again = session.submit(1, hello)
-    print(f"request 1, sent again, answer {again}")
-
-    value = value_of(session, "read-1", "greeting")
-    # Version 2 says where in the log the command was applied: that cannot be the same by chance.
-    is_once = value == "bonjour" and again == first
-    print(f"greeting is {value}: request 1 was applied {'once' if is_once else 'again'}")
-    print(f"nobody is {value_of(session, 'read-2', 'nobody')}")
-    print(f"closed: {session.close().name}")
-    connection.close()
-    return 0 if is_once else 1
+async def main(members: dict[str, str]) -> None:
+    async with Session(members, log=lambda line: print(line, file=sys.stderr)) as session:
+        printing = asyncio.create_task(print_notifications(session))
+        while line := await asyncio.to_thread(sys.stdin.readline):
+            print(await run(session, line.strip().split(maxsplit=2)), flush=True)
+        printing.cancel()
 
 
-def value_of(session: Session, correlation_id: str, key: str) -> str | None:
-    """The value of a key; None if the store does not have it."""
-    response = session.query(correlation_id, kv.encode_query_message(kv.Get(key)))
-    result = kv.decode_query_result_message(response.result)
-    return result.value if isinstance(result, kv.Present) else None
+async def run(session: Session, words: list[str]) -> str:
+    match words:
+        case ["set", key, value]:
+            await session.submit(kv.encode_command_message(kv.Set(key, value)))
+            return "ok"
+        case ["watch", key]:
+            await session.submit(kv.encode_command_message(kv.Watch(key)))
+            return "ok"
+        case ["get", key]:
+            result = kv.decode_query_result_message(await session.query(kv.encode_query_message(kv.Get(key))))
+            return result.value if isinstance(result, kv.Present) else "(not set)"
+    return "write set KEY VALUE, get KEY or watch KEY"
+
+
+async def print_notifications(session: Session) -> None:
+    try:
+        async for payload in session.server_requests():
+            notification = kv.decode_notification_message(payload)
+            print(f"{notification.key} is now {notification.value}", flush=True)
+    except SessionError as error:
+        print(error, file=sys.stderr)
+        # An ordinary exit would wait for the thread that reads the next line.
+        os._exit(1)
 
 
 if __name__ == "__main__":
+    if len(sys.argv) != 2 or not re.fullmatch(r"([^=,]+=tcp://[^,]+(,|$))+", sys.argv[1]):
+        print("usage: client.py a=tcp://HOST:PORT,b=tcp://HOST:PORT", file=sys.stderr)
+        sys.exit(2)
     try:
-        sys.exit(main(*sys.argv[1:]))
-    except (OSError, SessionError, zraft.WireError) as error:
-        sys.exit(f"{error}")
+        asyncio.run(main(dict(member.split("=", 1) for member in sys.argv[1].rstrip(",").split(","))))
+    except SessionError as error:
+        sys.exit(str(error))

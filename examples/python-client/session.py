@@ -1,19 +1,23 @@
-"""A session with a server: requests and their answers, server requests, and keep-alives."""
+"""A session with a cluster, on the generated calls of hawser's protocol."""
 
-import random
+import asyncio
+import contextlib
+import secrets
 import time
-from collections import deque
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from typing import Self
 
-from connection import Connection
+import zmq
+
 from generated import zraft
+from generated.zraft.call_zeromq import Dealer
+from generated.zraft.calls import CallError, ClientClient, PeerError
 
-# The server keeps the answers of this many commands, which can be sent again. It ends a session that asks for 65,536.
-ANSWERS_KEPT = 16
+RETRY_PAUSE_SECONDS = 0.1
 
 
 class SessionError(Exception):
-    """The server has refused something, or has not answered."""
+    """The cluster has refused something, or has not answered."""
 
 
 class ForbiddenError(SessionError):
@@ -30,142 +34,208 @@ MARKS = {"[hawser:forbidden] ": ForbiddenError, "[hawser:share] ": ShareError}
 
 
 class Session:
-    """Waits for each answer before it sends the next request: as little as a client needs."""
+    """Finds the leader, and sends each request again until it is answered. It makes one call at a time."""
 
     def __init__(
-        self, connection: Connection, capabilities: Mapping[str, str] | None = None, timeout_seconds: float = 20
+        self,
+        members: Mapping[str, str],
+        capabilities: Mapping[str, str] | None = None,
+        answer_seconds: float = 3,
+        call_seconds: float = 60,
+        log: Callable[[str], object] = lambda line: None,
     ) -> None:
-        """The service sends jobs for the capabilities. timeout_seconds: how long a call waits for its answer."""
-        self._connection = connection
-        self._timeout_seconds = timeout_seconds
-        self._is_closing = False
-        self._lowest_pending_id = 1
-        self._messages: deque[zraft.ServerMessage] = deque()
-        self._inbox: deque[bytes] = deque()
-        self._last_arrived_id = 0
-        self._keep_alive_seconds = connection.timeout_seconds / 3
-        self._keep_alive_at = float("inf")
-        # When the oldest keep-alive was sent after which nothing has arrived.
-        self._asked_at = float("inf")
-        # The first frame is in version 1, which every server understands. It says that we speak more.
-        self.version: zraft.ProtocolVersion = 1
-        nonce = random.randint(1, 2**63 - 1)
-        request = zraft.CreateSession({"zraft-versions": "1..2", **(capabilities or {})}, nonce)
-        answer = self._call(request, zraft.SessionCreated, zraft.SessionRejected, lambda one: one.nonce == nonce)
-        if isinstance(answer, zraft.SessionRejected):
-            raise SessionError(f"no session: {answer.reason.name}")
-        self.session_id = answer.session_id
-        if answer.session_timeout:
-            self._keep_alive_seconds = min(self._keep_alive_seconds, answer.session_timeout / 3000)
-        self._keep_alive_at = time.monotonic() + self._keep_alive_seconds
+        """It gives up a member after answer_seconds, and a call after call_seconds."""
+        self.session_id: str | None = None
+        self._members, self._capabilities, self._log = members, capabilities or {}, log
+        self._answer_seconds, self._call_seconds = answer_seconds, call_seconds
+        self._member = next(iter(members))
+        self._version = 2
+        # A repeated CreateSession keeps its nonce, so that it creates no second session.
+        self._nonce = 1 + secrets.randbits(62)
+        self._client: ClientClient | None = None
+        self._calling = asyncio.Lock()
+        self._leaving: set[asyncio.Task[None]] = set()
+        self._last_command_id = self._last_arrived_id = self._last_handled_id = 0
+        self._is_ack_due = False
+        self._inbox = asyncio.Queue[zraft.ServerRequest | SessionError]()
 
-    def submit(self, request_id: int, payload: bytes) -> zraft.ClientResponse:
-        """Sends a command, and returns its answer. An id stands for one command, however often it is sent."""
-        self._lowest_pending_id = max(self._lowest_pending_id, request_id - ANSWERS_KEPT + 1)
-        request = zraft.ClientRequest(request_id, min(request_id, self._lowest_pending_id), payload, _now_ms())
-        try:
-            answer = self._call(
-                request, zraft.ClientResponse, zraft.RequestError, lambda one: one.request_id == request_id
+    async def __aenter__(self) -> Self:
+        await self._keep_alive()
+        self._keeping = asyncio.create_task(self._keep_alive_for_ever())
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        """If the leader cannot be told, the session ends at its timeout."""
+        self._keeping.cancel()
+        client, self._client = self._client, None
+        if client is not None:
+            with contextlib.suppress(CallError):
+                await client.send(zraft.CloseSession(zraft.CloseReason.CLIENT_SHUTDOWN))
+            await _close(client)
+        await asyncio.gather(*self._leaving)
+
+    async def submit(self, payload: bytes) -> bytes:
+        """Returns a command's result. A repeated command keeps its id, so the cluster applies it once."""
+        async with self._calling:
+            id = self._last_command_id = self._last_command_id + 1
+            now = _now_ms()
+            # No earlier command is pending, so the cluster may forget their results.
+            answer = await self._call(
+                lambda client: client.command(
+                    request_id=id, lowest_pending_request_id=id, payload=payload, created_at=now
+                )
             )
-        except SessionError:
-            # Otherwise the server would hold later commands back until this one comes again.
-            self._lowest_pending_id = max(self._lowest_pending_id, request_id + 1)
-            raise
         if isinstance(answer, zraft.RequestError):
             raise _error_of(answer.reason)
-        return answer
+        return answer.result
 
-    def query(self, correlation_id: str, payload: bytes) -> zraft.QueryResponse:
-        """Reads without changing anything."""
-        request = zraft.Query(correlation_id, payload, _now_ms())
-        answer = self._call(
-            request, zraft.QueryResponse, zraft.QueryError, lambda one: one.correlation_id == correlation_id
-        )
+    async def query(self, payload: bytes) -> bytes:
+        async with self._calling:
+            answer = await self._call(lambda client: client.query(payload=payload, created_at=_now_ms()))
         if isinstance(answer, zraft.QueryError):
             raise _error_of(answer.reason)
-        return answer
+        return answer.result
 
-    def server_requests(self) -> Iterator[bytes]:
-        """Yields the server's requests, each once and in order. One is acknowledged when the loop asks for the next."""
+    async def server_requests(self) -> AsyncIterator[bytes]:
+        """Yields the server's requests, each once and in order. Asking for the next one acknowledges it."""
+        while not isinstance(request := await self._inbox.get(), SessionError):
+            yield request.payload
+            self._last_handled_id, self._is_ack_due = request.request_id, True
+            await self._acknowledge()
+        raise request
+
+    async def _keep_alive_for_ever(self) -> None:
+        try:
+            while True:
+                await asyncio.sleep(min(self._answer_seconds, 1))
+                await self._keep_alive()
+                await self._acknowledge()
+        except SessionError as error:
+            # The requests that wait may belong to another session by now.
+            while not self._inbox.empty():
+                self._inbox.get_nowait()
+            self._inbox.put_nowait(error)
+
+    async def _keep_alive(self) -> None:
+        async with self._calling:
+            await self._call(lambda client: client.keep_alive(timestamp=_now_ms()))
+
+    async def _acknowledge(self) -> None:
+        """If this is lost, the server repeats the request, and that makes it due again."""
+        async with self._calling:
+            if self._is_ack_due and self._last_handled_id > 0 and self._client is not None:
+                self._is_ack_due = False
+                with contextlib.suppress(CallError):
+                    await self._client.send(zraft.ServerRequestAck(self._last_handled_id))
+
+    async def _call[Answer](self, call: Callable[[ClientClient], Awaitable[Answer]]) -> Answer:
+        """After a SessionError a command may have been applied or not."""
+        try:
+            async with asyncio.timeout(self._call_seconds):
+                while True:
+                    client = self._client or await self._connect()
+                    try:
+                        answer = await call(client)
+                    except CallError:
+                        self._leave(client, "does not answer", None)
+                        continue
+                    match getattr(answer, "reason", None):
+                        case zraft.RequestFailureNotLeader(leader) | zraft.QueryFailureNotLeader(leader):
+                            self._leave(client, "no longer leads", leader)
+                        case zraft.RequestFailureOverloaded(wait_ms) | zraft.QueryFailureOverloaded(wait_ms):
+                            await asyncio.sleep(max(RETRY_PAUSE_SECONDS, wait_ms / 1000))
+                        case _:
+                            return answer
+        except TimeoutError:
+            if self._client is not None:
+                self._leave(self._client, "does not answer", None)
+            hint = "" if self.session_id else "; do the members run with --accept-dealers, and without keys?"
+            raise SessionError(f"the server has not answered within {self._call_seconds} s{hint}") from None
+
+    async def _connect(self) -> ClientClient:
+        """Creates or continues the session at the first member that leads."""
         while True:
-            # What has arrived meanwhile may say that the session is over, and its jobs belong to another one.
-            while self._receive(0 if self._inbox else self._keep_alive_seconds) is not None or not self._inbox:
-                pass
-            request_id = self._last_arrived_id - len(self._inbox) + 1
-            yield self._inbox.popleft()
-            self._send(zraft.ServerRequestAck(request_id))
-
-    def keep_alive(self) -> None:
-        """Shows the server that this client is there. The session does so by itself while it waits."""
-        self._send(zraft.KeepAlive(_now_ms()))
-        now = time.monotonic()
-        self._keep_alive_at = now + self._keep_alive_seconds
-        self._asked_at = min(self._asked_at, now)
-
-    def close(self) -> zraft.SessionCloseReason:
-        """Ends the session, and returns the server's reason for closing the connection."""
-        self._keep_alive_at = float("inf")
-        self._is_closing = True
-        request = zraft.CloseSession(zraft.CloseReason.CLIENT_SHUTDOWN)
-        return self._call(request, zraft.SessionClosed, zraft.SessionClosed, lambda _: True).reason
-
-    def _send(self, message: zraft.ClientMessage) -> None:
-        self._connection.send(zraft.encode_client_message(message, self.version))
-
-    def _call[Answer, Refusal](
-        self,
-        request: zraft.ClientMessage,
-        kind: type[Answer],
-        refusal: type[Refusal],
-        match: Callable[[Answer | Refusal], bool],
-    ) -> Answer | Refusal:
-        """Sends a request, and returns the next message of one of these kinds that matches. Others are passed over."""
-        send_at = time.monotonic()
-        deadline = send_at + self._timeout_seconds
-        while (now := time.monotonic()) < deadline:
-            if now >= send_at:
-                self._send(request)
-                send_at = deadline
-            message = self._receive(min(send_at, deadline) - now)
-            if not (isinstance(message, (kind, refusal)) and match(message)):
+            client = self._client = await self._open()
+            try:
+                answer = await self._handshake(client)
+            except CallError:
+                self._leave(client, "does not answer", None)
                 continue
-            reason = message.reason if isinstance(message, (zraft.RequestError, zraft.QueryError)) else None
-            if not isinstance(reason, (zraft.RequestFailureOverloaded, zraft.QueryFailureOverloaded)):
-                return message
-            send_at = time.monotonic() + max(0.1, reason.retry_after / 1000)
-        raise SessionError(f"the server has not answered within {self._timeout_seconds} s")
+            if not isinstance(answer, zraft.SessionRejected):
+                verb = "continues"
+                if isinstance(answer, zraft.SessionCreated):
+                    verb, self.session_id = "starts", answer.session_id
+                self._log(f"session {self.session_id} {verb} at {self._member}")
+                return client
+            self._leave(client, f"says {answer.reason.name}", answer.leader_id)
+            if answer.reason is zraft.RejectionReason.UNSUPPORTED_VERSION and self._version == 2:
+                self._version = 1
+            elif answer.reason.name not in ("NOT_LEADER", "OVERLOADED", "CLUSTER_UNAVAILABLE"):
+                # A new session would not recognize the commands of this one, and could apply one twice.
+                raise SessionError(f"no session: {answer.reason.name}")
+            await asyncio.sleep(max(RETRY_PAUSE_SECONDS, (answer.retry_after or 0) / 1000))
 
-    def _receive(self, seconds: float) -> zraft.ServerMessage | None:
-        """The next message, or None after this time at the latest. Server requests also go into the inbox."""
-        if time.monotonic() >= self._keep_alive_at:
-            self.keep_alive()
-        if not self._messages:
-            frame = self._connection.poll(min(seconds, self._keep_alive_at - time.monotonic()))
-            if frame is None:
-                if time.monotonic() - self._asked_at > self._connection.timeout_seconds:
-                    raise SessionError(f"the server has been silent for {self._connection.timeout_seconds} s")
-                return None
-            self._asked_at = float("inf")
-            # The answer to the first request says which version is spoken from then on.
-            whole, self.version = zraft.decode_server_message(frame)
-            self._messages.extend(whole.items if isinstance(whole, zraft.ServerBatch) else [whole])
-        message = self._messages.popleft() if self._messages else None
-        if isinstance(message, zraft.SessionClosed) and not self._is_closing:
-            raise SessionError(f"the server has closed the session: {message.reason.name}")
-        # The server repeats a request until it is acknowledged.
-        if isinstance(message, zraft.ServerRequest) and message.request_id == self._last_arrived_id + 1:
-            self._last_arrived_id += 1
-            self._inbox.append(message.payload)
-        return message
+    async def _open(self) -> ClientClient:
+        socket: zmq.Socket[bytes] = zmq.Context.instance().socket(zmq.DEALER)
+        socket.connect(self._members[self._member])
+        client: ClientClient = ClientClient(
+            Dealer(socket),
+            version=self._version,
+            timeout=self._answer_seconds,
+            unpack=_items_of,
+            on_message=lambda message: self._receive(client, message),
+            on_error=lambda error: self._log(str(error)),
+        )
+        return await client.connect()
+
+    async def _handshake(
+        self, client: ClientClient
+    ) -> zraft.SessionCreated | zraft.SessionContinued | zraft.SessionRejected:
+        if self.session_id is not None:
+            return await client.continue_(session_id=self.session_id, nonce=self._nonce)
+        capabilities = {"zraft-versions": f"{self._version}..{self._version}", **self._capabilities}
+        return await client.create(capabilities=capabilities, nonce=self._nonce)
+
+    def _receive(self, client: ClientClient, message: zraft.ServerMessage) -> None:
+        match message:
+            case zraft.SessionClosed():
+                # The next handshake shows whether the session still exists.
+                self._leave(client, f"says {message.reason.name}", message.leader_id)
+            case zraft.ServerRequest() if message.request_id == self._last_arrived_id + 1:
+                self._last_arrived_id += 1
+                self._inbox.put_nowait(message)
+            case zraft.ServerRequest():
+                self._is_ack_due = True
+
+    def _leave(self, client: ClientClient, reason: str, leader: str | None) -> None:
+        """Closes a connection, and chooses the leader if it is known, or else the next member."""
+        if client is not self._client:
+            return
+        names, former = list(self._members), self._member
+        self._member = leader if leader in names else names[(names.index(former) + 1) % len(names)]
+        self._log(f"{former} {reason}, next is {self._member}")
+        self._client = None
+        self._leaving.add(closing := asyncio.create_task(_close(client)))
+        closing.add_done_callback(self._leaving.discard)
+
+
+async def _close(client: ClientClient) -> None:
+    # A DEALER cannot say whether the acknowledgements have arrived.
+    with contextlib.suppress(PeerError):
+        await client.close()
+
+
+def _items_of(message: zraft.ServerMessage) -> Sequence[zraft.ServerMessage]:
+    return message.items if isinstance(message, zraft.ServerBatch) else [message]
 
 
 def _error_of(reason: zraft.RequestFailure | zraft.QueryFailure) -> SessionError:
-    if isinstance(reason, (zraft.RequestFailureInvalidRequest, zraft.QueryFailureInvalidRequest)):
+    if isinstance(reason, zraft.RequestFailureInvalidRequest | zraft.QueryFailureInvalidRequest):
         for mark, error in MARKS.items():
             if reason.detail.startswith(mark):
-                return error(reason.detail[len(mark) :])
+                return error(reason.detail.removeprefix(mark))
     return SessionError(f"refused: {reason}")
 
 
 def _now_ms() -> int:
-    return int(time.time() * 1000)
+    return time.time_ns() // 1_000_000

@@ -5,16 +5,13 @@ import sys
 import zmq
 
 from generated import stock
+from generated.stock.call_zeromq import Dealer
+from generated.stock.calls import BlockingRequestClient
 
-request = stock.Take(id=1, item=sys.argv[1], count=int(sys.argv[2]))
-with zmq.Context() as context, context.socket(zmq.DEALER) as dealer:
-    dealer.linger = 0
-    dealer.connect("tcp://127.0.0.1:7100")
-    dealer.send(stock.encode_request_message(request, 1))
-    if not dealer.poll(10_000):
-        sys.exit("no answer within 10 s")
-    answer, _version = stock.decode_response_message(dealer.recv())
-    match answer:
+socket = zmq.Context.instance().socket(zmq.DEALER)
+socket.connect("tcp://127.0.0.1:7100")
+with BlockingRequestClient(Dealer(socket)) as client:
+    match client.take(item=sys.argv[1], count=int(sys.argv[2])):
         case stock.Taken(left=left):
             print(f"{left} left")
         case stock.TooFew(missing=missing):

@@ -7,6 +7,7 @@ import { service } from "hawser/service";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { type AnyTypes, buildService } from "../support/build-service.ts";
+import { freePort } from "../support/child-server.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { slowed } from "../support/slowed-engine.ts";
 
@@ -21,8 +22,8 @@ import { slowed } from "../support/slowed-engine.ts";
  */
 export type StartClient = (context: TestContext, args: readonly string[]) => ChildProcessWithoutNullStreams;
 
-/** What the example clients in all languages must do. `afterSilence`: what this one does when its server is silent. */
-export function testExampleClient(start: StartClient, afterSilence: "ends" | "connects again"): void {
+/** What the example clients in all languages must do. */
+export function testExampleClient(start: StartClient): void {
   function run(context: TestContext, port: number, task: string, number = 0) {
     const child = start(context, [`127.0.0.1:${port}`, task, `${number}`]);
     onTestFinished(() => void child.kill());
@@ -95,13 +96,29 @@ export function testExampleClient(start: StartClient, afterSilence: "ends" | "co
     release();
   });
 
-  test(`${afterSilence} when its server falls silent`, async (context) => {
+  test("is a client of a server that speaks only version 1", async (context) => {
+    const { port, commands } = await serve(undefined, { protocolVersionMax: 1 });
+    expect(await run(context, port, "count", 3).ended).toBe("ready\nexit 0");
+    expect(commands.length).toBe(3);
+  });
+
+  test.for(["nobody is there", "the server takes no DEALER"])(
+    "says in a line what to check if %s",
+    async (kind, context) => {
+      const port =
+        kind === "nobody is there" ? await freePort() : (await serve(undefined, { acceptDealers: false })).port;
+      expect(await run(context, port, "wait", 1_000).ended).toMatch(
+        /^the server has not answered .*--accept-dealers.*\nexit 1$/,
+      );
+    },
+  );
+
+  test("connects again when its server falls silent", async (context) => {
     await using link = await TcpProxy.start((await serve()).port);
     const client = run(context, link.port, "idle", 2_000);
     await client.ready();
     link.set("blackhole");
-    if (afterSilence === "ends") expect(await client.ended).toMatch(/^ready\nthe server has been silent .*\nexit 1$/);
-    else await expect.poll(() => link.connections).toBeGreaterThan(1);
+    await expect.poll(() => link.connections).toBeGreaterThan(1);
   });
 
   test("ends when the server goes away, and the next one does not know the session", async (context) => {
@@ -130,7 +147,7 @@ flows: { count: { ask: Count, answer: [Counted] } }
 `;
 
 /** A service that notes its commands. "piece" adds work, and "done ID" completes it. */
-async function serve(beforeProposal: () => Promise<void> = async () => {}) {
+async function serve(beforeProposal: () => Promise<void> = async () => {}, options = {}) {
   const commands: string[] = [];
   const workIds: (number | undefined)[] = [];
   const engine: ConsensusEngine = slowed(memoryEngine(), beforeProposal);
@@ -139,6 +156,7 @@ async function serve(beforeProposal: () => Promise<void> = async () => {}) {
     address: "tcp://127.0.0.1:0",
     engine,
     acceptDealers: true,
+    ...options,
     onReport: () => {},
     stateMachine: {
       apply(command, { work }) {

@@ -5,7 +5,7 @@ import contextlib
 import copy
 import inspect
 import ssl
-from collections.abc import AsyncIterable, Callable, Iterable, Mapping
+from collections.abc import AsyncIterable, Callable, Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Self, TypedDict, Unpack
 
 from .call_core import ClientCore
@@ -40,6 +40,8 @@ class ClientOptions[Client, Message](TypedDict, total=False):
     """Runs for each new connection, for example to log in. Only the calls of its argument do not wait for it."""
     on_message: Callable[[Message], object]
     """Gets the messages that answer no call. By default they are reported to ``on_error``."""
+    unpack: Callable[[Message], Sequence[Message]]
+    """For a protocol with batches: returns the messages that an arrived one stands for."""
     on_error: Callable[[PeerError], object]
     """Gets the problems of the connection. By default they are logged as warnings."""
 

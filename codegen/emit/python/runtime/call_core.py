@@ -14,7 +14,7 @@ import asyncio
 import contextlib
 import math
 from collections import deque
-from collections.abc import AsyncGenerator, AsyncIterable, Iterable, Sequence
+from collections.abc import AsyncGenerator, AsyncIterable, Callable, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
@@ -44,6 +44,7 @@ class Settings:
     waiting_max: int
     reconnects: bool
     sets_up: bool
+    unpack: Callable[[Any], Sequence[Any]] | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,12 +166,15 @@ class ClientCore:
         self._disconnect(failure)
 
     def received(self, frames: Iterable[bytes]) -> None:
-        inbox, decode = self._inbox, self._calls.answers.decode
+        inbox, decode, unpack = self._inbox, self._calls.answers.decode, self._settings.unpack
         try:
             for frame in frames:
                 message, version = decode(frame)
-                inbox.append((message, version, len(frame) + MESSAGE_OVERHEAD_BYTES))
-        except ValueError as cause:
+                if unpack is None:
+                    inbox.append((message, version, len(frame) + MESSAGE_OVERHEAD_BYTES))
+                elif items := unpack(message):
+                    inbox += ((item, version, len(frame) // len(items) + MESSAGE_OVERHEAD_BYTES) for item in items)
+        except Exception as cause:
             self._lose(Failure("ERR_DISCONNECTED", "the server sent a bad frame", cause))
             self._events.report(PeerError("ERR_PEER_FRAME", "the server sent a bad frame", cause))
         else:

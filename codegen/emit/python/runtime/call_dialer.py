@@ -38,6 +38,7 @@ class Dialer:
             waiting_max=options.get("waiting_max", _WAITING_MAX),
             reconnects=options.get("reconnect", False),
             sets_up="on_connect" in options,
+            unpack=options.get("unpack"),
         )
         self.core = ClientCore(calls, self.settings, self)
         self.closed = asyncio.Event()

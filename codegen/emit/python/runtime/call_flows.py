@@ -183,7 +183,7 @@ def check_options(options: Mapping[str, object], known: Collection[str]) -> None
     for name, value in options.items():
         if name not in known:
             raise TypeError(f"{name} is no option; these are: {', '.join(sorted(known))}")
-        if name.startswith("on_") and not callable(value):
+        if (name.startswith("on_") or name == "unpack") and not callable(value):
             raise TypeError(f"{name} is {value!r}, it must be a function")
         if name.endswith("timeout"):
             check_seconds(name, value)

@@ -1,0 +1,20 @@
+import { join } from "node:path";
+import { isPythonMissing, pythonWith } from "../support/python.ts";
+import { root } from "../support/run-program.ts";
+
+/** The program of an example client. It takes the members as its only argument. */
+export interface ExampleProgram {
+  isMissing(): boolean;
+  /** Builds it into a folder that all of its tests share. */
+  build(folder: string): Promise<{ readonly command: readonly string[]; readonly env?: Record<string, string> }>;
+}
+
+export const examplePrograms: Readonly<Record<string, ExampleProgram>> = {
+  Python: {
+    isMissing: isPythonMissing,
+    build: async () => ({
+      command: ["python3", join(root, "examples/python-client/client.py")],
+      env: await pythonWith("pyzmq"),
+    }),
+  },
+};
