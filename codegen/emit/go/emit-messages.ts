@@ -34,9 +34,9 @@ class MessagesFile {
   }
 
   versions({ versions }: Model): void {
-    this.#begin("ProtocolVersion is a version of the protocol.");
+    this.#writer.begin("ProtocolVersion is a version of the protocol.");
     this.#writer.line("type ProtocolVersion uint32");
-    this.#begin("Versions of the protocol that this package supports.");
+    this.#writer.begin("Versions of the protocol that this package supports.");
     this.#constants(
       "ProtocolVersion",
       versions.map(({ number, doc }) => ({ constant: `V${number}`, number, doc })),
@@ -48,7 +48,7 @@ class MessagesFile {
     else if (one.kind === "record") this.#record(one, [one.doc]);
     else if (one.kind === "union") this.#union(one);
     else {
-      this.#begin(one.doc, wireLine(...wireParts(one.type.step, one.type.unit)));
+      this.#writer.begin(one.doc, wireLine(...wireParts(one.type.step, one.type.unit)));
       this.#writer.line(`type ${this.#types.text(one)} ${one.isCircular ? "" : "= "}${this.#types.text(one.of)}`);
     }
   }
@@ -58,8 +58,8 @@ class MessagesFile {
     const name = this.#types.text(union);
     const types = variants.map(({ record }) => `[*${this.#types.text(record)}]`);
     if (isOpen) types.push("[*UnknownCase] for a case that the schema does not list");
-    if (family === undefined) this.#begin(doc, `It is one of ${types.join(", ")}.`);
-    else this.#begin(`${name} is a message of the family ${family.name}: ${types.join(", ")}.`);
+    if (family === undefined) this.#writer.begin(doc, `It is one of ${types.join(", ")}.`);
+    else this.#writer.begin(`${name} is a message of the family ${family.name}: ${types.join(", ")}.`);
     const accessors = accessorsOf(union, this.#types);
     if (accessors.length === 0) this.#writer.line(`type ${name} interface{ is${name}() }`);
     else this.#interface(name, accessors);
@@ -76,7 +76,7 @@ class MessagesFile {
     this.#writer.block(`type ${name} interface`, () => {
       this.#writer.line(`is${name}()`);
       for (const { method, field, type } of accessors) {
-        this.#begin(`${method} returns the field ${field.name} of the header.`);
+        this.#writer.begin(`${method} returns the field ${field.name} of the header.`);
         this.#writer.line(`${method}() ${type}`);
       }
     });
@@ -86,7 +86,7 @@ class MessagesFile {
     const value = field.isWrapped
       ? this.#types.written("m", record, field.name)
       : `m.${this.#types.field(record, field.name)}`;
-    this.#begin(`${method} returns the field ${field.name} of the header.`);
+    this.#writer.begin(`${method} returns the field ${field.name} of the header.`);
     this.#writer.block(`func (m *${this.#types.text(record)}) ${method}() ${type}`, () =>
       this.#writer.line(`return ${value}`),
     );
@@ -100,17 +100,17 @@ class MessagesFile {
   #enum(shape: EnumDeclaration): void {
     const { doc, step, number } = shape;
     const type = this.#types.text(shape);
-    this.#begin(doc, wireLine(step.notation, ...(step.keepsUnknown ? ["other numbers stay as they are"] : [])));
+    this.#writer.begin(doc, wireLine(step.notation, ...(step.keepsUnknown ? ["other numbers stay as they are"] : [])));
     this.#writer.line(`type ${type} ${this.#types.text(number)}`);
     const values = (step.names ?? []).map((value) => ({
       ...value,
       constant: this.#types.literal({ kind: "name", name: value.name, shape }),
     }));
     if (values.length > 0) {
-      this.#begin(`Values of [${type}].`);
+      this.#writer.begin(`Values of [${type}].`);
       this.#constants(type, values);
     }
-    this.#begin("String is the name of the value, or its number if it has no name.");
+    this.#writer.begin("String is the name of the value, or its number if it has no name.");
     this.#writer.block(`func (v ${type}) String() string`, () => {
       if (values.length > 0)
         this.#writer.choose(
@@ -123,7 +123,7 @@ class MessagesFile {
 
   #record(record: RecordDeclaration, docs: readonly string[]): void {
     const head = `type ${this.#types.text(record)} struct`;
-    this.#begin(...docs);
+    this.#writer.begin(...docs);
     if (record.fields.length === 0) return void this.#writer.line(`${head}{}`);
     this.#writer.block(head, () => {
       for (const [index, { name, shape, part, isWrapped }] of record.fields.entries()) {
@@ -136,7 +136,7 @@ class MessagesFile {
       const { shapes } = this.#types;
       if (!record.fields.some(({ shape, isWrapped }) => isWrapped && this.#types.canBeNil(shapes.inside(shape))))
         return;
-      this.#begin("Literals must name their fields.");
+      this.#writer.begin("Literals must name their fields.");
       this.#writer.line("_ struct{}");
     });
   }
@@ -151,11 +151,6 @@ class MessagesFile {
       }
     });
     this.#writer.line(")");
-  }
-
-  #begin(...docs: readonly (string | undefined)[]): void {
-    this.#writer.line("");
-    this.#writer.doc(...docs);
   }
 }
 

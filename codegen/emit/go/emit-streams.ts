@@ -25,6 +25,11 @@ type ${free("StreamDecoder")} interface {
   };
 }
 
+/** The size of the largest frame. It must fit the int of a 32-bit machine. */
+export function maxSizeText({ maxSize = defaultMaxSize }: FrameEnd): string {
+  return maxSize < 2 ** 31 ? `${maxSize}` : `min(${maxSize}, 1<<(32<<(^uint(0)>>63)-1)-1)`;
+}
+
 function lineText({ line }: Model, free: (name: string) => string): string {
   if (line === undefined) return "";
   const delimiter = line.kind === "delimiter" ? line.bytes : [{ slip: 0xc0, hdlc: 0x7e, cobs: 0 }[line.kind]];
@@ -54,9 +59,7 @@ function decoderText(
   const [results, none] = isVersioned(model)
     ? [`${type}, ProtocolVersion, error`, "nil, 0"]
     : [`${type}, error`, "nil"];
-  // The limit must fit the int of a 32-bit machine.
   const { maxSize = defaultMaxSize } = end;
-  const limit = maxSize < 2 ** 31 ? maxSize : `min(${maxSize}, 1<<(32<<(^uint(0)>>63)-1)-1)`;
   return `
 // ${decoder} reads one [${type}] after the other from a stream. It has a buffer of its own.
 type ${decoder} struct {
@@ -71,7 +74,7 @@ type ${decoder} struct {
 
 // ${create} returns a decoder whose MaxSize is ${maxSize}.
 func ${create}(reader io.Reader) *${decoder} {
-\treturn &${decoder}{MaxSize: ${limit}, stream: wireStream{reader: reader}}
+\treturn &${decoder}{MaxSize: ${maxSizeText(end)}, stream: wireStream{reader: reader}}
 }
 
 // Decode returns the next message, which stays valid after later calls.

@@ -42,6 +42,17 @@ export class GoWriter {
     this.line("}");
   }
 
+  /** An empty line and a comment, as before each declaration of a file. */
+  begin(...docs: readonly (string | undefined)[]): void {
+    this.line("");
+    this.doc(...docs);
+  }
+
+  /** A function whose body is one `return`. */
+  returning(head: string, value: string): void {
+    this.block(head, () => this.line(`return ${value}`));
+  }
+
   indented(body: () => void): void {
     this.#depth++;
     body();
@@ -100,4 +111,11 @@ export function bytesText(bytes: Iterable<number>): string {
       : `\\x${byte.toString(16).padStart(2, "0")}`,
   );
   return `"${text.join("")}"`;
+}
+
+/**
+ * Moves a file into the package. The file loses its package doc and the build constraint that keeps it out of other builds.
+ */
+export function inPackage(name: string, source: string): string {
+  return source.replace(/^\/\/go:build ignore\n+/m, "").replace(/^(?:\/\/.*\n)*package \w+/m, `package ${name}`);
 }
