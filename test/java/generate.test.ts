@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { callRuntimeClasses } from "../../codegen/emit/java/calls/call-names.ts";
 import { asciiSource, docText } from "../../codegen/emit/java/java-text.ts";
 import { packageName, runtimeClasses, typeName } from "../../codegen/emit/java/names.ts";
 import { newDirectory } from "../support/directories.ts";
@@ -61,7 +62,10 @@ test("refuses a package without the output", async () => {
 test("reserved names get a suffix", () => {
   expect(["native", "java", "aux", "mqtt"].map(packageName)).toEqual(["nativewire", "javawire", "auxwire", "mqtt"]);
   expect(["List", "SCALES", "Con", "Error"].map(typeName)).toEqual(["List_", "SCALES_", "Con_", "Error"]);
-  expect(readdirSync(join(root, "codegen/emit/java/runtime"))).toEqual(runtimeClasses.map((name) => `${name}.java`));
+  const filesIn = (folder: string) => readdirSync(join(root, "codegen/emit/java", folder));
+  const filesOf = (classes: readonly string[]) => classes.map((name) => `${name}.java`).sort();
+  expect(filesIn("runtime")).toEqual([...filesOf(runtimeClasses), "calls"]);
+  expect(filesIn("runtime/calls")).toEqual(filesOf(callRuntimeClasses));
 });
 
 test("a doc can neither end its comment nor depend on an encoding", () => {

@@ -4,8 +4,11 @@ import { distinctScales, scalesDoc } from "../../plan/scales.ts";
 import type { SchemaDocument } from "../../schema/document.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
+import { plannedCalls } from "../planned-calls.ts";
 import { PublicNames } from "../public-names.ts";
 import { runtimeSource } from "../runtime-source.ts";
+import { CallTypes } from "./calls/call-types.ts";
+import { callClasses, callRuntime } from "./calls/emit-calls.ts";
 import { Codec } from "./codec.ts";
 import { emitEnum, emitVersions } from "./emit-enums.ts";
 import { emitRecord, emitUnknownCase, emitWrapper } from "./emit-records.ts";
@@ -16,26 +19,34 @@ import { constantName, importedTypes, packageName, runtimeClasses, typeName } fr
 /** Emits a package of Java: a file for each type, the encoders and decoders, and the parts of the runtime that they use. */
 export function emitJava(
   model: Model,
-  { sourceName, javaPackage, java = {} }: Pick<GenerateOptions, "sourceName" | "javaPackage" | "java">,
+  options: Pick<GenerateOptions, "sourceName" | "javaPackage" | "java"> & Partial<Pick<GenerateOptions, "emit">>,
   document?: SchemaDocument,
 ): readonly GeneratedFile[] {
+  const { sourceName, javaPackage, java = {}, emit = [] } = options;
   const name = javaPackage ?? packageName(model.protocol);
   const codec = new Codec(model, document?.shortForm?.presentation?.fieldOrders);
+  const calls = new CallTypes(model, codec.types, plannedCalls(model, options));
   const about = new JavaWriter();
   about.doc([`The messages of the protocol {@code ${model.protocol}}.`, docText(model.doc)]);
   const sources = new Map([["package-info", `${about}\npackage ${name};`]]);
-  for (const [type, text] of publicClasses(codec)) sources.set(type, withImports(name, text, []));
+  for (const [type, text] of [...publicClasses(codec, calls), ...calls.subsetClasses()])
+    sources.set(type, withImports(name, text, []));
+  for (const [type, file] of callClasses(calls, emit.includes("zeromq")))
+    sources.set(type, withImports(name, file.toString(), ["WireValues"], file.imports));
   for (const [type, text] of codec.classes())
     sources.set(
       type,
       withImports(name, text, type === "WireConstants" ? [] : ["WireBytes", "WireErrors", "WireValues"]),
     );
   if (java.functions !== undefined) sources.set("Functions", inPackage(name, java.functions));
+  const ofCalls = calls.families.length === 0 ? [] : [...callRuntime(calls.names)];
   // The map grows while files of the runtime name further ones.
   for (const source of sources.values()) {
     const used = wordsIn(source);
     for (const type of runtimeClasses.filter((each) => used.has(each) && !sources.has(each)))
       sources.set(type, inPackage(name, runtimeSource(`java/runtime/${type}.java`)));
+    for (const [type, text] of ofCalls.filter(([each]) => used.has(each) && !sources.has(each)))
+      sources.set(type, inPackage(name, text));
   }
   const header = generatedHeader(sourceName).replaceAll("\\", "\\\\");
   return [...sources].map(([type, source]) => ({
@@ -44,7 +55,7 @@ export function emitJava(
   }));
 }
 
-function publicClasses(codec: Codec): ReadonlyMap<string, string> {
+function publicClasses(codec: Codec, calls: CallTypes): ReadonlyMap<string, string> {
   const { types, model } = codec;
   const classes = new Map<string, string>();
   const files = new PublicNames("Java on Windows and macOS");
@@ -59,8 +70,11 @@ function publicClasses(codec: Codec): ReadonlyMap<string, string> {
     if (declared.kind === "record") add(name, emitRecord(types, declared));
     if (declared.kind === "alias" && declared.isCircular) add(name, emitWrapper(types, declared));
     if (declared.kind !== "union") continue;
-    add(name, emitUnion(codec, declared));
-    for (const { record } of declared.variants) add(record.name, emitRecord(types, record, typeName(name)));
+    add(name, emitUnion(codec, declared, calls.subsetsOf(declared.family)));
+    for (const { record } of declared.variants) {
+      const role = calls.roleOf(record);
+      add(record.name, emitRecord(types, record, { ...role, interfaces: [typeName(name), ...role.interfaces] }));
+    }
     if (declared.isOpen) openUnions.push(typeName(name));
   }
   if (openUnions.length > 0) classes.set("UnknownCase", emitUnknownCase(types, openUnions));
@@ -89,7 +103,12 @@ function emitScales(codec: Codec): string | undefined {
 }
 
 /** Imports the classes of the JDK that a class names, and the methods of `helpers` that it calls. */
-function withImports(name: string, text: string, helpers: readonly string[]): string {
+export function withImports(
+  name: string,
+  text: string,
+  helpers: readonly string[],
+  more: Iterable<string> = [],
+): string {
   const used = wordsIn(text);
   const statics = helpers.flatMap((helper) => {
     const methods = runtimeSource(`java/runtime/${helper}.java`).match(/(?<=^ {2}static [^=(\n]+ )\w+\(/gm) ?? [];
@@ -100,7 +119,8 @@ function withImports(name: string, text: string, helpers: readonly string[]): st
   const imports = Object.entries(importedTypes).flatMap(([from, types]) =>
     types.filter((type) => used.has(type)).map((type) => `import ${from}.${type};`),
   );
-  const sections = [`package ${name};`, statics.sort().join("\n"), imports.join("\n"), text];
+  imports.push(...[...more].map((type) => `import ${type};`));
+  const sections = [`package ${name};`, statics.sort().join("\n"), imports.sort().join("\n"), text];
   return sections.filter((section) => section !== "").join("\n\n");
 }
 

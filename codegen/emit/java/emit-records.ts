@@ -17,7 +17,7 @@ interface JavaRecord {
   readonly interfaces: readonly string[];
 }
 
-interface Component {
+export interface Component {
   /** The name in the schema. */
   readonly name: string;
   readonly shape: Shape;
@@ -28,10 +28,69 @@ interface Component {
   readonly since?: number;
 }
 
-/** Emits a struct, or a message or case of the sealed interface `union`. */
-export function emitRecord(types: JavaTypes, record: RecordDeclaration, union?: string): string {
+/** What a record is besides its fields. */
+export interface RecordRole {
+  /** The sealed interfaces that permit it. */
+  readonly interfaces: readonly string[];
+  /** The fields that clients and servers of calls set. */
+  readonly filled: readonly string[];
+}
+
+/** Emits a struct, a message or a case of a union. */
+export function emitRecord(types: JavaTypes, record: RecordDeclaration, role?: RecordRole): string {
   const { tags, lifetime } = record;
-  const components = types.components(record).map(({ name, shape, part }): Component => {
+  const { interfaces = [], filled = [] } = role ?? {};
+  const wire = tags && wireLine(...tags.map(describeTag), describeLifetime(lifetime));
+  const docs = [docText(record.doc), docText(wire)];
+  const components = componentsOf(types, record);
+  return recordText(types, { name: typeName(record.name), docs, components, interfaces }, (writer) =>
+    writeFactory(writer, types, record, filled),
+  );
+}
+
+/** The fields that the short constructor takes. */
+export function requiredFields(types: JavaTypes, record: RecordDeclaration): readonly Component[] {
+  return componentsOf(types, record).filter(({ initial }) => initial === undefined);
+}
+
+/** A call of the constructor. Other fields get their defaults, or placeholders if they have none or are `unset`. */
+export function newRecordText(
+  types: JavaTypes,
+  record: RecordDeclaration,
+  values: ReadonlyMap<string, string>,
+  unset: readonly string[] = [],
+): string {
+  const placeholder = (shape: Shape) =>
+    ({ String: '""', "byte[]": "new byte[0]" })[types.stored(shape)] ?? types.initial(shape);
+  const texts = componentsOf(types, record).map(
+    ({ name, shape, initial }) =>
+      values.get(name) ?? (unset.includes(name) ? undefined : initial) ?? placeholder(shape),
+  );
+  return `new ${typeName(record.name)}(${texts.join(", ")})`;
+}
+
+/** A constructor with fewer fields could have the parameters of another one, so this is a method. */
+function writeFactory(
+  writer: JavaWriter,
+  types: JavaTypes,
+  record: RecordDeclaration,
+  filled: readonly string[],
+): void {
+  const required = requiredFields(types, record);
+  const given = required.filter(({ name }) => !filled.includes(name));
+  if (given.length === required.length) return;
+  const method = given.length === 0 && record.fields.some(({ name }) => name === "of") ? "of_" : "of";
+  const values = new Map(given.map(({ name }) => [name, memberName(name)]));
+  const names = filled.map((name) => `{@code ${name}}`).join(" and ");
+  writer.member(`Takes the required fields, except for ${names}, which a client or server of calls fills in.`);
+  writer.block(listText(`public static ${typeName(record.name)} ${method}(`, parametersOf(types, given), ")"), () =>
+    writer.line(`return ${newRecordText(types, record, values)};`),
+  );
+}
+
+function componentsOf(types: JavaTypes, record: RecordDeclaration): readonly Component[] {
+  const { tags, lifetime } = record;
+  return types.components(record).map(({ name, shape, part }): Component => {
     const docs = isTag(part) ? [tagDoc(tags)] : [part.doc, partWireLine(part, lifetime), ...typeNotes(types, shape)];
     const doc = docText(docs.filter((text) => text !== undefined).join(" "));
     const since = part.since > lifetime.since ? part.since : 0;
@@ -40,9 +99,6 @@ export function emitRecord(types: JavaTypes, record: RecordDeclaration, union?: 
     const initial = types.wrapped(types.literal(literalOf(part.default, shape, types.shapes)), shape);
     return { name, shape, doc, since, initial };
   });
-  const wire = tags && wireLine(...tags.map(describeTag), describeLifetime(lifetime));
-  const docs = [docText(record.doc), docText(wire)];
-  return recordText(types, { name: typeName(record.name), docs, components, interfaces: union ? [union] : [] });
 }
 
 export function emitUnknownCase(types: JavaTypes, unions: readonly string[]): string {

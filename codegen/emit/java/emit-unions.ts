@@ -2,19 +2,20 @@ import type { Family } from "../../model/model.ts";
 import { frameSizeMax } from "../../plan/encoder-rules.ts";
 import { headerOf } from "../../plan/frame-header.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
+import { headerFields } from "../../plan/header-fields.ts";
 import { shapesIn, type UnionDeclaration } from "../../plan/shapes.ts";
 import type { Codec } from "./codec.ts";
 import { writeStreamMethods } from "./emit-streams.ts";
 import { docText, JavaWriter, listText } from "./java-text.ts";
-import { typeName } from "./names.ts";
+import { memberName, typeName } from "./names.ts";
 import { catchHead, decoderName } from "./print-decoder.ts";
 import { appendText, encoderName } from "./print-encoder.ts";
 
-/** Emits the sealed interface of a union or a family. That of a family has the entry points of the codec. */
-export function emitUnion(codec: Codec, union: UnionDeclaration): string {
+/** Emits the sealed interface of a union or a family. That of a family has the entry points of the codec, and permits `subsets`. */
+export function emitUnion(codec: Codec, union: UnionDeclaration, subsets: readonly string[]): string {
   const { family } = union;
   const name = typeName(union.name);
-  const permitted = shapesIn(union).map((shape) => codec.types.local(shape));
+  const permitted = [...shapesIn(union).map((shape) => codec.types.local(shape)), ...subsets];
   const writer = new JavaWriter();
   writer.doc([family === undefined ? docText(union.doc) : `A message of the family {@code ${family.name}}.`]);
   // A sealed interface needs at least one class.
@@ -25,8 +26,26 @@ export function emitUnion(codec: Codec, union: UnionDeclaration): string {
     writeEncode(writer, codec, family);
     writeDecode(writer, codec, family, result);
     writeStreamMethods(writer, codec, family, result);
+    writeAccessors(writer, codec, union);
   });
   return writer.toString();
+}
+
+/** The records have these methods already, except for one whose name a static method of the interface has. */
+function writeAccessors(writer: JavaWriter, { types }: Codec, union: UnionDeclaration): void {
+  for (const { name, shape, part } of headerFields(union)) {
+    const type = types.stored(shape);
+    writer.member(`Returns the field {@code ${name}} of the frame's header.`, docText(part.doc));
+    if (name !== "decoder") {
+      writer.line(`${type} ${memberName(name)}();`);
+      continue;
+    }
+    writer.block(`default ${type} decoder_()`, () => {
+      writer.line("return switch (this) {");
+      for (const { record } of union.variants) writer.line(`  case ${typeName(record.name)} one -> one.decoder();`);
+      writer.line("};");
+    });
+  }
 }
 
 function writeEncode(writer: JavaWriter, codec: Codec, family: Family): void {

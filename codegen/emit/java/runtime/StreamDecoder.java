@@ -43,6 +43,11 @@ public final class StreamDecoder<M> {
     this.maxSize = source.maxSize;
   }
 
+  /** Returns a decoder that takes this one's place, before it has read anything, and has other results. */
+  <N> StreamDecoder<N> decodingBy(Function<byte[], N> other) {
+    return new StreamDecoder<>(cutter, other, maxSize);
+  }
+
   /** Sets the size of the largest frame, and returns this decoder. A larger frame is refused before it is collected. */
   public StreamDecoder<M> maxSize(int bytes) {
     if (bytes < 1) {

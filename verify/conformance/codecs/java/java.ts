@@ -1,4 +1,4 @@
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { packageOptions } from "../../../../cli/generate/package-options.ts";
 import { javaDriver } from "../../../../codegen/drivers/java/java-driver.ts";
 import { emitJava } from "../../../../codegen/emit/java/emit-java.ts";
@@ -16,7 +16,7 @@ export const java: CodecLanguage = {
 
   /** One javac compiles all schemas with the driver, more strictly than the driver's own command. */
   async build(folder, schemas) {
-    await buildInJava(folder, schemas, javaSources(join(root, "codegen/drivers/java")));
+    await buildInJava(folder, schemas, javaSources(join(root, "codegen/drivers/java")).filter(isOfCodecs));
     const codecs = schemas.map((schema) => {
       return { model: schema.model, name: packageFolder(schema), path: `generated/${packageFolder(schema)}` };
     });
@@ -52,4 +52,9 @@ export async function buildInJava(
 
 export function familyClass(schema: CheckedSchema, family: Family): string {
   return `${packageFolder(schema)}.${typeName(family.typeName)}`;
+}
+
+/** The adapter for calls needs a package with calls, and test/calls/java compiles it. */
+function isOfCodecs(source: string): boolean {
+  return basename(dirname(source)) !== "calls";
 }

@@ -1,0 +1,48 @@
+package runtime;
+
+import java.util.concurrent.CountDownLatch;
+
+/** Takes the further requests of a call from the program, on a thread of its own, as fast as the link takes them. */
+final class CallUpload {
+  private final CallClientCore core;
+  private final CallProgress call;
+  private final Iterable<?> source;
+  private final Thread thread = Thread.ofVirtual().name("calls-upload").unstarted(this::sendAll);
+
+  CallUpload(CallClientCore core, CallProgress call, Iterable<?> source) {
+    this.core = core;
+    this.call = call;
+    this.source = source;
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** The call is over, and the program's iterator may be waiting for its next request. */
+  void stop() {
+    thread.interrupt();
+  }
+
+  private void sendAll() {
+    try {
+      for (Object request : source) {
+        if (!core.monitor.get(() -> core.sendMore(call, request)) || !awaitCapacity()) {
+          return;
+        }
+      }
+      throw new IllegalArgumentException(
+          "the requests of " + call.flow.method + "() have ended without the message that ends them");
+    } catch (Throwable failure) {
+      core.monitor.run(() -> core.failMore(call, failure));
+    }
+  }
+
+  /** Returns false if the call is over. */
+  private boolean awaitCapacity() throws InterruptedException {
+    for (CountDownLatch full = core.whenWritable(); full != null; full = core.whenWritable()) {
+      full.await();
+    }
+    return !Thread.currentThread().isInterrupted();
+  }
+}
