@@ -129,9 +129,13 @@ describe.each(["a release", "a changed file"])("after %s", (change) => {
   });
 });
 
-test.each([true, false])(
-  "one repair supplies the snapshot of a rollback (the older code has served: %s)",
-  async (hasServed) => {
+test.each([
+  { hasServed: true, losesStop: true },
+  { hasServed: false, losesStop: true },
+  { hasServed: false, losesStop: false },
+])(
+  "one repair supplies the snapshot of a rollback (the older code has served: $hasServed, the stop's snapshot is lost: $losesStop)",
+  async ({ hasServed, losesStop }) => {
     const project = await Project.released(schema);
     const older = codeOf(await project.build(), 1);
     await project.edit("cents: int", "cents: int, note: string?").release();
@@ -140,7 +144,7 @@ test.each([true, false])(
     await first.pay();
     await until(() => first.backup()?.ageMs === 0);
     await first.pay();
-    await (hasServed ? holdSnapshots()(first) : first.stop());
+    await (losesStop ? holdSnapshots()(first) : first.stop());
     const settings = Settings.of({ ...settingsOf(), data: at("data") }, DEFAULTS);
     await holdSnapshots()({ stop: () => rollBack({ stateMachine: newer.machine() }, settings) });
     if (hasServed) {
