@@ -6,7 +6,7 @@ import type { Origin } from "../../../../generated/chain-origin/messages.ts";
 import type { Chain } from "../names.ts";
 import type { OwnLog } from "./reuse.ts";
 import { type Trail, trailsIn } from "./trail.ts";
-import { epochAt, type HistoryTree } from "./tree.ts";
+import { type ChainNode, epochAt, type HistoryTree } from "./tree.ts";
 
 export interface LeaderChange {
   /** The new leader's first entry. */
@@ -31,18 +31,27 @@ export function leaderChangesIn(tree: HistoryTree, trail: Trail): readonly Leade
 }
 
 /** After a rollback the next leader has older code, even if it has not started yet. */
-function changeAfterRollback({ nodes, live }: HistoryTree, { snapshot, logs }: Trail): readonly LeaderChange[] {
-  const [head, end] = [live[0]?.nodes[0], logs.at(-1)?.to];
-  if (head?.origin.code === undefined || head.snapshot !== undefined || end !== head.history.index) return [];
-  const before = nodes.find((node) => node.snapshot === snapshot)?.origin.code?.version ?? 0;
-  return head.origin.code.version < before ? [{ index: end + 1, isCovered: false, chain: head.chain }] : [];
+function changeAfterRollback(tree: HistoryTree, { snapshot, logs }: Trail): readonly LeaderChange[] {
+  const [last, end] = [lastChainOf(tree), logs.at(-1)?.to];
+  if (last?.origin.code === undefined || last.snapshot !== undefined) return [];
+  if (end === undefined || end !== tree.live[0]?.nodes[0].history.index) return [];
+  const before = tree.nodes.find((node) => node.snapshot === snapshot)?.origin.code?.version ?? 0;
+  return last.origin.code.version < before ? [{ index: end + 1, isCovered: false, chain: last.chain }] : [];
 }
 
 /** Whether the newest chain's leader ran another release than the one that stored the trail's snapshot. */
-export function crossesRelease({ nodes, live }: HistoryTree, { snapshot }: Trail): boolean {
-  const before = nodes.find((node) => node.snapshot === snapshot)?.origin.code;
-  const after = live[0]?.nodes[0].origin.code;
+export function crossesRelease(tree: HistoryTree, { snapshot }: Trail): boolean {
+  const before = tree.nodes.find((node) => node.snapshot === snapshot)?.origin.code;
+  const after = lastChainOf(tree)?.origin.code;
   return before !== undefined && after !== undefined && releaseOf(before) !== releaseOf(after);
+}
+
+/**
+ * The last chain of the leader that has the newest entry. That entry can be in an earlier chain, which gets entries until
+ * the origin of the next one is stored.
+ */
+function lastChainOf({ nodes, live }: HistoryTree): ChainNode | undefined {
+  return nodes.find(({ chain }) => chain.writer === live[0]?.nodes[0].chain.writer);
 }
 
 function releaseOf({ version, exclusiveVersion }: Origin["code"]): number {
