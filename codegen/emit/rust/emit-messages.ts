@@ -4,6 +4,7 @@ import type { Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { literalOf } from "../../plan/literals.ts";
 import { partWireLine, tagDoc, wireParts } from "../wire-docs.ts";
+import { headerAccessors } from "./header-accessors.ts";
 import { apart, block, docLines, fileText, type Lines, quoted, type RustModule } from "./rust-text.ts";
 import type { Item, Member, RustType, RustTypes } from "./rust-types.ts";
 import { Spelling } from "./spelling.ts";
@@ -190,6 +191,7 @@ class ItemPrinter {
         ...block(`pub enum ${own}`, variants),
       ],
       this.#intoOwned(type, () => block("match self", arms)),
+      declared === undefined ? [] : headerAccessors(spelling, type, declared),
       ...conversions,
     ];
   }

@@ -114,6 +114,38 @@ test.skipIf(lacks("cargo", "clippy", "--version"))(
 );
 
 test.skipIf(lacks("cargo", "clippy", "--version"))(
+  "a family has the fields of its header, whatever their names",
+  async () => {
+    const main = `mod headed;
+
+use headed::{ClientMessage, Say};
+
+fn main() {
+    let say = Say { id: 7, topic: "news".into(), note: Some("a".into()), clone: 1, r#ref: 2, len: 3, own: 9 };
+    let frame = ClientMessage::from(say).to_vec().unwrap();
+    let message = ClientMessage::decode(&frame).unwrap();
+    let (id, topic): (u32, &str) = (message.id(), message.topic());
+    println!("{id} {topic} {:?} {} {} {}", message.note(), message.clone_(), message.r#ref(), message.len());
+    println!("{}", message.clone() == message);
+}
+`;
+    const schema = `protocol: headed
+doc: Has a long header.
+frame: { header: { kind: tag<u8>, id: u32, topic: string<u8>, note: "string<u8>?", clone: u8, ref: u8, len: u8 } }
+messages: { client: { Ping: { tag: 1 }, Say: { tag: 2, fields: { own: u8 } } } }
+`;
+    const manifest = '[package]\nname = "app"\nedition = "2024"\n';
+    const [project] = await generated("src", "rust", {
+      "Cargo.toml": manifest,
+      "src/main.rs": main,
+      "meter.yaml": schema,
+    });
+    expect((await run(project, ["cargo", "clippy", "--quiet", "--", "-D", "warnings"])).errors).toBe("");
+    expect((await run(project, ["cargo", "run", "--quiet"])).output).toBe('7 news Some("a") 1 2 3\ntrue\n');
+  },
+);
+
+test.skipIf(lacks("cargo", "clippy", "--version"))(
   "a field with by keeps its names beside others like it",
   async () => {
     const main = `mod samechoices;
