@@ -169,14 +169,14 @@ class TablePrinter {
   /** A function that says whether a message is one of some, and has the mark if there is one. */
   #testText(family: Family, messages: readonly string[], mark: Mark | undefined): string {
     const { types } = this.#all;
-    const tests = messages.map((message) => {
+    const tests = messages.map((message, index) => {
       const record = this.#all.record(family, message);
       const test = `message instanceof ${typeName(record.name)}`;
       if (mark === undefined) return test;
       const fields = markedFields(types.shapes, record, mark);
-      const value = fields.reduce((outer, { name, shape }) => types.field(outer, name, shape), "marked");
+      const value = fields.reduce((outer, { name, shape }) => types.field(outer, name, shape), `marked${index + 1}`);
       const subject = new Subject(types, value, (fields.at(-1) as (typeof fields)[number]).shape, "program");
-      return `${test} marked && (${subject.among(mark, mark.isNot)})`;
+      return `${test} marked${index + 1} && (${subject.among(mark, mark.isNot)})`;
     });
     return `message -> ${tests.join("\n        || ") || "false"}`;
   }

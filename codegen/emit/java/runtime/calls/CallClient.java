@@ -47,11 +47,11 @@ record CallClient(CallClientCore core, long timeoutNanos, CallSession connection
 
     C start(CallClientOptions<C, A> options, boolean hidesConnections, Callable<CallLink> open) {
       CallClientCore core = new CallClientCore(protocol, options, hidesConnections);
-      CallHook<CallSession> onConnect = options.onConnect == null ? null
-          : session -> options.onConnect.accept(typed.apply(new CallClient(core, 0, session)));
-      CallHook<Object> onMessage = options.onMessage == null ? null
-          : message -> options.onMessage.accept(answers.cast(message));
-      core.dialer.start(open, link -> new CallSession(core, link, onConnect, onMessage));
+      CallSession.Hooks hooks = new CallSession.Hooks(
+          options.onConnect == null ? null : one -> options.onConnect.accept(typed.apply(new CallClient(core, 0, one))),
+          options.onMessage == null ? null : message -> options.onMessage.accept(answers.cast(message)),
+          options.unpack == null ? null : message -> options.unpack.apply(answers.cast(message)));
+      core.dialer.start(open, link -> new CallSession(core, link, hooks));
       return typed.apply(new CallClient(core, 0, null));
     }
 

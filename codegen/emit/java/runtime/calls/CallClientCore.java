@@ -1,7 +1,6 @@
 package runtime;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import runtime.CallException.Code;

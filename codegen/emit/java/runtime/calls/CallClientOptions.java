@@ -1,9 +1,11 @@
 package runtime;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -26,6 +28,7 @@ public final class CallClientOptions<C, A> {
   SSLContext tls;
   CallHook<? super C> onConnect;
   CallHook<? super A> onMessage;
+  Function<? super A, ? extends List<? extends A>> unpack;
   Consumer<? super CallPeerException> onError = CallPeerException::log;
 
   CallClientOptions(Consumer<CallClientOptions<C, A>> configure) {
@@ -101,6 +104,12 @@ public final class CallClientOptions<C, A> {
    */
   public CallClientOptions<C, A> onMessage(CallHook<? super A> hook) {
     onMessage = Objects.requireNonNull(hook, "onMessage");
+    return this;
+  }
+
+  /** For protocols with batches: gives the messages that an arrived one stands for. They take effect in order. */
+  public CallClientOptions<C, A> unpack(Function<? super A, ? extends List<? extends A>> itemsOf) {
+    unpack = Objects.requireNonNull(itemsOf, "unpack");
     return this;
   }
 

@@ -277,6 +277,7 @@ final class CallConnection<A> implements CallLink.Events {
     if (phase == Phase.LOST && isLinkClosed && queue.isEmpty() && areHandlersDone) {
       phase = Phase.CLOSED;
       monitor.stopAlarm();
+      handlers.all().forEach(this::abandon);
       peer.close();
       monitor.later(() -> closed.complete(null));
     }

@@ -1,15 +1,20 @@
 package runtime;
 
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import runtime.CallPeerException.Code;
 
 /** One connection of a client: the order of its arrivals, its {@code onConnect}, and the receipt at its close. */
 final class CallSession implements CallLink.Events {
   /** An end that the server has sent before the client's proves nothing, so the reader gets this long to find one. */
   private static final long EARLIER_END_MILLIS = 10;
+
+  /** The program's callbacks, without their types. Each may be null. */
+  record Hooks(CallHook<CallSession> onConnect, CallHook<Object> onMessage, Function<Object, List<?>> unpack) {}
 
   final CallLink link;
   final long startedAt = CallMonitor.now();
@@ -35,8 +40,7 @@ final class CallSession implements CallLink.Events {
   boolean areIdsShared;
 
   private final CallClientCore core;
-  private final CallHook<CallSession> onConnect;
-  private final CallHook<Object> onMessage;
+  private final Hooks hooks;
 
   /** Whether the server has confirmed the messages of {@code send} at the close. */
   private final CompletableFuture<Boolean> receipt = new CompletableFuture<>();
@@ -45,13 +49,11 @@ final class CallSession implements CallLink.Events {
   private int receiptsDue;
   private volatile Throwable loss;
 
-  /** The hooks may be null. */
-  CallSession(CallClientCore core, CallLink link, CallHook<CallSession> onConnect, CallHook<Object> onMessage) {
+  CallSession(CallClientCore core, CallLink link, Hooks hooks) {
     this.core = core;
     this.link = link;
-    this.onConnect = onConnect;
-    this.onMessage = onMessage;
-    isSetUp = onConnect == null;
+    this.hooks = hooks;
+    isSetUp = hooks.onConnect == null;
   }
 
   /** Throws {@link WireException} if the schema's line cannot carry the frame. */
@@ -76,6 +78,29 @@ final class CallSession implements CallLink.Events {
   @Override
   public void received(List<CallMessage> messages) {
     core.dialer.noteReader();
+    if (hooks.unpack == null) {
+      deliver(messages);
+      return;
+    }
+    List<CallMessage> items = new ArrayList<>();
+    try {
+      messages.forEach(arrival -> items.addAll(unpacked(arrival)));
+    } catch (RuntimeException cause) {
+      deliver(items);
+      badFrame(cause);
+      return;
+    }
+    deliver(items);
+  }
+
+  /** The items share the bytes of their batch. */
+  private List<CallMessage> unpacked(CallMessage batch) {
+    List<?> items = List.copyOf(hooks.unpack.apply(batch.value()));
+    long bytes = Math.max(batch.bytes() / Math.max(items.size(), 1), CallLimits.MESSAGE_OVERHEAD_BYTES);
+    return items.stream().map(item -> new CallMessage(item, batch.version(), bytes, null)).toList();
+  }
+
+  private void deliver(List<CallMessage> messages) {
     Iterator<CallMessage> rest = messages.iterator();
     while (rest.hasNext()) {
       // The step ends by handing over the answers before the message, and later ones wait for the next step.
@@ -186,8 +211,8 @@ final class CallSession implements CallLink.Events {
 
   private void passOn(Object message) {
     try {
-      if (onMessage != null) {
-        onMessage.accept(message);
+      if (hooks.onMessage != null) {
+        hooks.onMessage.accept(message);
       } else if (!core.isSurplus(message)) {
         String problem = CallMessage.nameOf(message) + " answers no call, and there is no onMessage";
         core.options.report(new CallPeerException(Code.ERR_PEER_MESSAGE, problem, null));
@@ -200,7 +225,7 @@ final class CallSession implements CallLink.Events {
 
   private void runSetUp() {
     try {
-      onConnect.accept(this);
+      hooks.onConnect.accept(this);
       core.monitor.run(() -> {
         isSetUp = true;
         core.sendWaiting();

@@ -148,8 +148,8 @@ final class CallZeromqSocket {
     owner = Thread.ofPlatform().name("calls-zeromq").daemon(isDaemon).unstarted(() -> {
       try (selector; socket) {
         serve(receive);
-        // By default JeroMQ keeps its context from closing until every frame is delivered.
-        if (socket.getLinger() < 0) {
+        // JeroMQ's defaults discard the last frames, or keep the context from closing until each is delivered.
+        if (socket.getLinger() <= 0) {
           socket.setLinger((int) TimeUnit.NANOSECONDS.toMillis(CallLimits.LINGER_NANOS));
         }
       } catch (Throwable failure) {
