@@ -1,14 +1,18 @@
-import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.SequencedMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.zeromq.ZContext;
-import zraft.ClientMessage;
+import java.util.function.Function;
+import zraft.CallException;
+import zraft.ClientClient;
 import zraft.ClientRequest;
 import zraft.ClientResponse;
 import zraft.CloseReason;
@@ -16,121 +20,201 @@ import zraft.CloseSession;
 import zraft.ContinueSession;
 import zraft.CreateSession;
 import zraft.KeepAlive;
-import zraft.KeepAliveResponse;
-import zraft.Query;
 import zraft.QueryError;
 import zraft.QueryFailureNotLeader;
 import zraft.QueryFailureOverloaded;
 import zraft.QueryResponse;
+import zraft.RejectionReason;
 import zraft.RequestError;
 import zraft.RequestFailureNotLeader;
 import zraft.RequestFailureOverloaded;
 import zraft.ServerMessage;
+import zraft.ServerRequest;
+import zraft.ServerRequestAck;
 import zraft.SessionClosed;
-import zraft.SessionContinued;
 import zraft.SessionCreated;
 import zraft.SessionRejected;
 
 /**
- * A session with a cluster, for one thread. It finds the leader, and sends each request again until it is answered.
- * A repeated command keeps its request id, so the cluster applies it once.
+ * A session with a cluster, on the generated calls of hawser's protocol. It finds the leader, and sends each request
+ * again until it is answered. Threads may share it, and it makes one call at a time.
  */
 final class Session implements AutoCloseable {
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
-  private static final long RETRY_PAUSE_MS = 100;
+  /** The session gives up a member after {@code answer}, and a call after {@code call}. */
+  record Limits(Duration answer, Duration call) {
+    static final Limits DEFAULT = new Limits(Duration.ofSeconds(3), Duration.ofSeconds(60));
+  }
 
-  private final ZContext context = new ZContext();
-  private final Map<String, String> addresses;
-  private final List<String> members;
+  private static final long RETRY_PAUSE_MS = 100;
+  private static final long KEEP_ALIVE_MS = 1_000;
+
+  private final Members members;
+  private final Map<String, String> capabilities;
+  private final Limits limits;
   private final Consumer<String> log;
+
   /** A repeated CreateSession keeps its nonce, so that it creates no second session. */
   private final long nonce = new SecureRandom().nextLong(1, Long.MAX_VALUE);
-  private String member;
-  /** Null while no member has accepted the session. */
-  private Connection connection;
-  /** Null until the first call has created the session. */
+
+  private final Lock calling = new ReentrantLock(true);
+  private final Thread keeper = Thread.ofVirtual().unstarted(this::keepAliveForEver);
+
+  /** The server's requests, and at last the {@link SessionException} that has ended the session. */
+  private final BlockingQueue<Object> inbox = new LinkedBlockingQueue<>();
+
   private String sessionId;
-  private long lastRequestId;
+  private int version = 2;
+  private long lastCommandId;
+  private long lastArrivedId;
+  private long lastTakenId;
+  private volatile long lastHandledId;
+  private volatile boolean isAckDue;
 
-  /** Takes the address of each member by its name, and tries the first one first. */
-  Session(Map<String, String> addresses, Consumer<String> log) {
-    this.addresses = Map.copyOf(addresses);
-    this.members = List.copyOf(addresses.keySet());
-    this.member = members.getFirst();
+  /** Takes the address of each member by its name, tries the first one first, and returns when it has a session. */
+  Session(SequencedMap<String, String> addresses, Map<String, String> capabilities, Limits limits, Consumer<String> log)
+      throws InterruptedException {
+    this.members = new Members(addresses, log);
+    this.capabilities = Map.copyOf(capabilities);
+    this.limits = limits;
     this.log = log;
-  }
-
-  /** Returns the command's result. After an IOException the command may have been applied or not. */
-  byte[] submit(byte[] command) throws IOException, InterruptedException {
-    long id = ++lastRequestId;
-    // No earlier command is pending, so the cluster may forget their results.
-    ServerMessage answer = call(
-        new ClientRequest(id, id, command, System.currentTimeMillis()),
-        message -> message instanceof ClientResponse response && response.requestId() == id
-            || message instanceof RequestError error && error.requestId() == id);
-    if (answer instanceof ClientResponse response) {
-      return response.result();
+    try {
+      keepAlive();
+    } catch (SessionException | InterruptedException failure) {
+      members.close();
+      throw failure;
     }
-    throw new IOException("the command failed: " + answer);
+    keeper.start();
   }
 
-  byte[] query(byte[] query) throws IOException, InterruptedException {
-    String id = UUID.randomUUID().toString();
-    ServerMessage answer = call(
-        new Query(id, query, System.currentTimeMillis()),
-        message -> message instanceof QueryResponse response && response.correlationId().equals(id)
-            || message instanceof QueryError error && error.correlationId().equals(id));
-    if (answer instanceof QueryResponse response) {
-      return response.result();
+  /** Returns a command's result. A repeated command keeps its id, so the cluster applies it once. */
+  byte[] submit(byte[] command) throws InterruptedException {
+    calling.lockInterruptibly();
+    try {
+      long id = ++lastCommandId;
+      // No earlier command is pending, so the cluster may forget their results.
+      ClientRequest request = new ClientRequest(id, id, command, System.currentTimeMillis());
+      return switch (call(client -> client.command(request))) {
+        case ClientResponse response -> response.result();
+        case RequestError error -> throw SessionException.of(error.reason());
+      };
+    } finally {
+      calling.unlock();
     }
-    throw new IOException("the query failed: " + answer);
   }
 
-  /** Call this several times within each session timeout, which is 90 s by default. */
-  void keepAlive() throws IOException, InterruptedException {
-    call(new KeepAlive(System.currentTimeMillis()), KeepAliveResponse.class::isInstance);
+  byte[] query(byte[] query) throws InterruptedException {
+    return switch (call(client -> client.query(query, System.currentTimeMillis()))) {
+      case QueryResponse response -> response.result();
+      case QueryError error -> throw SessionException.of(error.reason());
+    };
+  }
+
+  /** Gives one thread the server's requests, each once and in order. Asking for the next one acknowledges the last. */
+  byte[] nextServerRequest() throws InterruptedException {
+    if (lastTakenId > lastHandledId) {
+      lastHandledId = lastTakenId;
+      isAckDue = true;
+      acknowledge();
+    }
+    Object next = inbox.take();
+    if (!(next instanceof ServerRequest request)) {
+      inbox.add(next);
+      throw (SessionException) next;
+    }
+    lastTakenId = request.requestId();
+    return request.payload();
   }
 
   /** If the leader cannot be told, the session ends at its timeout. */
   @Override
   public void close() {
-    if (connection != null) {
-      connection.ask(new CloseSession(CloseReason.CLIENT_SHUTDOWN), SessionClosed.class::isInstance);
+    keeper.interrupt();
+    calling.lock();
+    try {
+      members.client().ifPresent(client -> client.sendAsync(new CloseSession(CloseReason.CLIENT_SHUTDOWN)));
+      members.close();
+    } finally {
+      calling.unlock();
     }
-    context.close();
   }
 
-  private ServerMessage call(ClientMessage request, Predicate<ServerMessage> isAnswer)
-      throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + CALL_TIMEOUT.toNanos();
-    while (System.nanoTime() - deadline < 0) {
-      if (connection == null) {
-        connect();
-        continue;
+  private void keepAliveForEver() {
+    try {
+      while (true) {
+        Thread.sleep(Math.min(limits.answer.toMillis(), KEEP_ALIVE_MS));
+        keepAlive();
+        acknowledge();
       }
-      Optional<ServerMessage> answer = connection.ask(request, isAnswer);
-      if (answer.isEmpty()) {
-        leave("does not answer", Optional.empty());
-      } else if (!prepareRetry(answer.get())) {
-        return answer.get();
-      }
+    } catch (SessionException failure) {
+      // The requests that wait may belong to another session by now.
+      inbox.clear();
+      inbox.add(failure);
+    } catch (InterruptedException _) {
+      // The session has closed.
     }
-    throw new IOException("no leader has answered; do the members run with --accept-dealers?");
+  }
+
+  private void keepAlive() throws InterruptedException {
+    call(client -> client.keepAlive(new KeepAlive(System.currentTimeMillis())));
+  }
+
+  /** If this is lost, the server repeats the request, and that makes it due again. */
+  private void acknowledge() throws InterruptedException {
+    calling.lockInterruptibly();
+    try {
+      if (isAckDue && lastHandledId > 0 && members.client().isPresent()) {
+        isAckDue = false;
+        members.client().ifPresent(client -> client.sendAsync(new ServerRequestAck(lastHandledId)));
+      }
+    } finally {
+      calling.unlock();
+    }
+  }
+
+  /** After a SessionException a command may have been applied or not. */
+  private <A extends ServerMessage> A call(Function<ClientClient, A> request) throws InterruptedException {
+    calling.lockInterruptibly();
+    try {
+      long endsAt = System.nanoTime() + limits.call.toNanos();
+      for (long left = limits.call.toNanos(); left > 0; left = endsAt - System.nanoTime()) {
+        Optional<ClientClient> accepted = members.client();
+        ClientClient client = accepted.orElseGet(() -> members.connect(version, this::receive));
+        ClientClient limited = client.withTimeout(Duration.ofNanos(Math.min(left, limits.answer.toNanos())));
+        try {
+          if (accepted.isEmpty()) {
+            takeHandshake(client, handshake(limited));
+            continue;
+          }
+          A answer = request.apply(limited);
+          if (!prepareRetry(client, answer)) {
+            return answer;
+          }
+        } catch (CallException _) {
+          if (Thread.interrupted()) {
+            throw new InterruptedException();
+          }
+          members.leave(client, "does not answer", Optional.empty());
+        }
+      }
+    } finally {
+      calling.unlock();
+    }
+    String hint = sessionId == null ? "; do the members run with --accept-dealers, and without keys?" : "";
+    throw new SessionException("the server has not answered within " + limits.call.toMillis() + " ms" + hint);
   }
 
   /** Changes the member or waits, as the answer asks. Returns false if the answer is final. */
-  private boolean prepareRetry(ServerMessage answer) throws InterruptedException {
-    switch (answer) {
-      // The next handshake shows whether the session still exists.
-      case SessionClosed closed -> leave("says " + closed.reason(), closed.leaderId());
-      case RequestError error when error.reason() instanceof RequestFailureNotLeader moved ->
-          leave("no longer leads", moved.leaderId());
-      case QueryError error when error.reason() instanceof QueryFailureNotLeader moved ->
-          leave("no longer leads", moved.leaderId());
-      case RequestError error when error.reason() instanceof RequestFailureOverloaded busy ->
-          Thread.sleep(Math.max(RETRY_PAUSE_MS, busy.retryAfter()));
-      case QueryError error when error.reason() instanceof QueryFailureOverloaded busy ->
-          Thread.sleep(Math.max(RETRY_PAUSE_MS, busy.retryAfter()));
+  private boolean prepareRetry(ClientClient client, ServerMessage answer) throws InterruptedException {
+    Object reason = switch (answer) {
+      case RequestError error -> error.reason();
+      case QueryError error -> error.reason();
+      default -> answer;
+    };
+    switch (reason) {
+      case RequestFailureNotLeader moved -> members.leave(client, "no longer leads", moved.leaderId());
+      case QueryFailureNotLeader moved -> members.leave(client, "no longer leads", moved.leaderId());
+      case RequestFailureOverloaded busy -> Thread.sleep(Math.max(RETRY_PAUSE_MS, busy.retryAfter()));
+      case QueryFailureOverloaded busy -> Thread.sleep(Math.max(RETRY_PAUSE_MS, busy.retryAfter()));
       default -> {
         return false;
       }
@@ -138,43 +222,44 @@ final class Session implements AutoCloseable {
     return true;
   }
 
-  /** Makes one attempt to create or continue the session at the current member. */
-  private void connect() throws IOException, InterruptedException {
-    connection = new Connection(context, addresses.get(member));
-    ClientMessage handshake = sessionId == null
-        ? new CreateSession(Map.of("zraft-versions", "1..2"), nonce)
-        : new ContinueSession(sessionId, nonce);
-    ServerMessage answer = connection.ask(handshake, Session::answersHandshake).orElse(null);
-    if (answer instanceof SessionCreated created) {
-      sessionId = created.sessionId();
-      log.accept("session " + sessionId + " starts at " + member);
-    } else if (answer instanceof SessionContinued) {
-      log.accept("session " + sessionId + " continues at " + member);
-    } else if (answer instanceof SessionRejected rejected) {
-      leave("says " + rejected.reason(), rejected.leaderId());
-      switch (rejected.reason()) {
-        case NOT_LEADER, OVERLOADED, CLUSTER_UNAVAILABLE -> Thread.sleep(rejected.retryAfter().orElse(0L));
-        // A new session would not recognize the commands of this one, and could apply one twice.
-        default -> throw new IOException("no session: " + rejected.reason());
-      }
-    } else {
-      leave("does not answer", Optional.empty());
+  private ServerMessage handshake(ClientClient client) {
+    if (sessionId != null) {
+      return client.continue_(new ContinueSession(sessionId, nonce));
     }
+    Map<String, String> announced = new HashMap<>(capabilities);
+    announced.put("zraft-versions", version + ".." + version);
+    return client.create(new CreateSession(announced, nonce));
   }
 
-  /** Closes the connection, and chooses the leader if it is known, or else the next member. */
-  private void leave(String reason, Optional<String> leader) throws InterruptedException {
-    connection.close();
-    connection = null;
-    String next = leader.filter(members::contains).orElse(members.get((members.indexOf(member) + 1) % members.size()));
-    log.accept(member + " " + reason + ", next is " + next);
-    member = next;
-    Thread.sleep(RETRY_PAUSE_MS);
+  private void takeHandshake(ClientClient client, ServerMessage answer) throws InterruptedException {
+    if (!(answer instanceof SessionRejected rejected)) {
+      String verb = sessionId == null ? " starts at " : " continues at ";
+      sessionId = answer instanceof SessionCreated created ? created.sessionId() : sessionId;
+      log.accept("session " + sessionId + verb + members.name());
+      return;
+    }
+    members.leave(client, "says " + rejected.reason(), rejected.leaderId());
+    var passing = List.of(RejectionReason.NOT_LEADER, RejectionReason.OVERLOADED, RejectionReason.CLUSTER_UNAVAILABLE);
+    if (rejected.reason() == RejectionReason.UNSUPPORTED_VERSION && version == 2) {
+      version = 1;
+    } else if (!passing.contains(rejected.reason())) {
+      // A new session would not recognize the commands of this one, and could apply one twice.
+      throw new SessionException("no session: " + rejected.reason());
+    }
+    Thread.sleep(Math.max(RETRY_PAUSE_MS, rejected.retryAfter().orElse(0L)));
   }
 
-  private static boolean answersHandshake(ServerMessage message) {
-    return message instanceof SessionCreated
-        || message instanceof SessionContinued
-        || message instanceof SessionRejected;
+  /** A connection that was left may still deliver a message while the next one does. */
+  private synchronized void receive(ClientClient client, ServerMessage message) {
+    switch (message) {
+      // The next handshake shows whether the session still exists.
+      case SessionClosed closed -> members.leave(client, "says " + closed.reason(), closed.leaderId());
+      case ServerRequest request when request.requestId() == lastArrivedId + 1 -> {
+        lastArrivedId++;
+        inbox.add(request);
+      }
+      case ServerRequest _ -> isAckDue = true;
+      default -> log.accept("ignored: " + message);
+    }
   }
 }

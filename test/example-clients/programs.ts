@@ -1,6 +1,8 @@
 import { join } from "node:path";
+import { isJavaMissing, javaCommand } from "../support/java.ts";
 import { isPythonMissing, pythonWith } from "../support/python.ts";
 import { root } from "../support/run-program.ts";
+import { buildJavaClient } from "./java.ts";
 
 /** The program of an example client. It takes the members as its only argument. */
 export interface ExampleProgram {
@@ -16,5 +18,9 @@ export const examplePrograms: Readonly<Record<string, ExampleProgram>> = {
       command: ["python3", join(root, "examples/python-client/client.py")],
       env: await pythonWith("pyzmq"),
     }),
+  },
+  Java: {
+    isMissing: isJavaMissing,
+    build: async (folder) => ({ command: javaCommand(await buildJavaClient(folder), "Client") }),
   },
 };

@@ -11,7 +11,8 @@ test.skipIf(isJavaMissing()).each([
 ])("examples/%s compiles with its generated code, without a warning (needs javac and mvn)", async (name, schemas) => {
   const folder = newDirectory();
   for (const schema of schemas) {
-    const generated = await runHawser(["generate", join(root, schema), "--out", folder, "--emit", "java"]);
+    const emit = schema.endsWith("kv.yaml") ? "java" : "java,calls,zeromq";
+    const generated = await runHawser(["generate", join(root, schema), "--out", folder, "--emit", emit]);
     expect(generated.exitCode, generated.printed).toBe(0);
   }
   // Whoever has followed the example's README has a folder of generated code there.
