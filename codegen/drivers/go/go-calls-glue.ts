@@ -74,8 +74,12 @@ ${codecText(names, "f.answers", calls.answers)}
 \tf.send = func(ctx context.Context, client, message any) error {
 \t\treturn ${send ?? 'errors.New("each message belongs to a call")'}
 \t}
-\tf.push = func(ctx context.Context, message any) error { return p.${peerOf}(ctx).Send(ctx, message.(${answer})) }
-\tf.leave = func(ctx context.Context) { p.${peerOf}(ctx).End() }
+\tf.push = func(ctx context.Context, message any) error {
+\t\treturn p.${peerOf}(ctx).Send(ctx, message.(${answer}))
+\t}
+\tf.leave = func(ctx context.Context) {
+\t\tp.${peerOf}(ctx).End()
+\t}
 }
 `;
 }

@@ -13,6 +13,8 @@ export interface Role {
   readonly match?: string | undefined;
   /** The id is only read, and stays as the program has set it. */
   readonly keepsId?: boolean;
+  /** The client chooses the id unless the program has set it. */
+  readonly isCounted?: boolean;
   readonly counter?: string | undefined;
   /** Whether the message ends its direction of the call: always, or if it has a mark. */
   readonly isLast?: true | Mark | undefined;
@@ -62,6 +64,9 @@ export class PartPrinter {
     if (match !== undefined) {
       const field = new FieldAccess(types, record, match);
       reader("id", "callID", () => {
+        // Otherwise all calls without an id would have the field's default, and wait for each other.
+        if (role.isCounted && types.shapes.declaredField(record, match).isWrapped)
+          writer.returning(`if m.${types.field(record, match)} == nil`, "callID{}");
         if (field.nullable !== undefined) writer.returning(`if ${field.nullable} == nil`, "callID{isNull: true}");
         writer.line(`return ${idConversion(types, field).toId}`);
       });

@@ -111,7 +111,7 @@ export class TablePrinter {
     return `${name}()`;
   }
 
-  #partsOf({ flow }: FlowNames, { match }: FlowRow): Readonly<Record<string, string | undefined>> {
+  #partsOf({ flow }: FlowNames, { match, ids }: FlowRow): Readonly<Record<string, string | undefined>> {
     const { counting, cancelling, failing } = flow;
     const request = (message: string, role?: Partial<Role>) =>
       this.#parts.use({ family: flow.requests, message, match, ...role });
@@ -129,7 +129,7 @@ export class TablePrinter {
     const own = (one: NonNullable<typeof failing>) =>
       `answer: ${answer(one.answer, { own: {} })}, versions: ${ints(one.versions)}`;
     return {
-      ask: request(flow.ask),
+      ask: request(flow.ask, { isCounted: ids !== undefined }),
       more: more && `[]*callPart{${more.join(", ")}}`,
       answers: `[]*callPart{${answers.join(", ")}}`,
       cancel: cancelling && `&callOwn{ask: ${request(cancelling.ask, { own: {} })}, ${own(cancelling)}}`,

@@ -42,10 +42,12 @@ type callClient struct {
 	waiting    list.List // of *callProgress, oldest first
 	urgent     list.List // the same for the calls that may overtake those
 	aside      map[callAside]*list.List
-	closing    int            // the connections that have ended, and whose links are still open
-	lastLoss   string         // why the previous connection has ended
-	doubt      *CallPeerError // the newest possible loss of messages of Send
-	end        *callFailure   // nil while the client is open
+	closing    int          // the connections that have ended, and whose links are still open
+	lastLoss   string       // why the previous connection has ended
+	end        *callFailure // nil while the client is open
+
+	// doubt is the newest possible loss of messages of Send.
+	doubt *CallPeerError
 }
 
 // callRoute says how to find the call of a message.

@@ -174,7 +174,7 @@ func (c *callClient) takeGivenID(call *callProgress) error {
 		return nil
 	}
 	if flow.ids != nil {
-		call.needsID = call.id == callID{}
+		call.needsID = call.id == callID{} || call.id.isNull
 		return nil
 	}
 	// The answer has the decoder's form of the id, which differs if a scale rounds it or a text loses its padding.
@@ -221,7 +221,6 @@ func (c *callClient) nextAnswer(ctx context.Context, call *callProgress) (any, e
 		return nil, call.err
 	}
 	if isDone {
-		c.afterUnlock(func() { c.abort(call, callFailureOf(ctx)) })
 		return nil, callFailureOf(ctx).unanswered(call.ask.name)
 	}
 	answer := call.unread.pop()

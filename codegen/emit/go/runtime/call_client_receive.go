@@ -2,40 +2,25 @@ package runtime
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 )
 
 // received and the next five methods implement [callEvents].
 func (n *callConnection) received(frame []byte) {
 	c := n.client
 	message, version, err := c.table.answers.read(frame)
+	items := []any{message}
+	if err == nil && c.settings.Unpack != nil {
+		items, err = c.unpack(message)
+	}
 	if err != nil {
 		n.badFrame(err)
 		return
 	}
-	name := c.table.answers.nameOf(message)
-	route, isAnswer := c.routes[name]
-	negotiation := c.table.negotiation
-	isRange := negotiation != nil && name == negotiation.answer.name
-	c.Lock()
-	defer c.Unlock()
-	if !n.isPresent() {
-		if isRange {
-			// With another id it refuses one of the messages.
-			n.noteReceipt(negotiation.answer.idOf(message) == negotiation.id)
-		}
-		return
-	}
-	if !n.isInBatch {
-		n.isInBatch = true
-		n.batch++
-	}
-	n.isHealthy = n.isSetUp
-	switch {
-	case isRange:
-		n.takeRange(message, version)
-	case !isAnswer || !n.takeAnswer(route, message, len(frame)+callOverheadBytes):
-		n.passOn(name, message, route.flow.isInOrder())
+	for _, item := range items {
+		n.take(item, version, len(frame)/len(items)+callOverheadBytes)
 	}
 }
 
@@ -81,6 +66,43 @@ func (n *callConnection) ended(cause error) {
 	n.noteReceipt(false)
 	if n.isPresent() {
 		c.disconnect(callFailure{CallDisconnected, "the connection has ended" + c.hintAtSilence(), cause})
+	}
+}
+
+func (c *callClient) unpack(message any) (items []any, err error) {
+	defer callRecover(&err)
+	items = c.settings.Unpack(message)
+	if slices.ContainsFunc(items, func(item any) bool { return c.table.answers.nameOf(item) == "" }) {
+		return nil, errors.New("a message of Unpack is nil")
+	}
+	return items, nil
+}
+
+func (n *callConnection) take(message any, version, bytes int) {
+	c := n.client
+	name := c.table.answers.nameOf(message)
+	route, isAnswer := c.routes[name]
+	negotiation := c.table.negotiation
+	isRange := negotiation != nil && name == negotiation.answer.name
+	c.Lock()
+	defer c.Unlock()
+	if !n.isPresent() {
+		if isRange {
+			// With another id it refuses one of the messages.
+			n.noteReceipt(negotiation.answer.idOf(message) == negotiation.id)
+		}
+		return
+	}
+	if !n.isInBatch {
+		n.isInBatch = true
+		n.batch++
+	}
+	n.isHealthy = n.isSetUp
+	switch {
+	case isRange:
+		n.takeRange(message, version)
+	case !isAnswer || !n.takeAnswer(route, message, bytes):
+		n.passOn(name, message, route.flow.isInOrder())
 	}
 }
 

@@ -12,26 +12,42 @@ type CallCode string
 
 // The codes of [CallError].
 const (
-	CallTimeout       CallCode = "ERR_TIMEOUT"
-	CallAborted       CallCode = "ERR_ABORTED"
+	// CallTimeout means that the call's time limit or the deadline of its context has passed.
+	CallTimeout CallCode = "ERR_TIMEOUT"
+	// CallAborted means that the call's context was cancelled.
+	CallAborted CallCode = "ERR_ABORTED"
+	// CallHandlerFailed means that the server has sent the schema's failure.
 	CallHandlerFailed CallCode = "ERR_HANDLER_FAILED"
-	CallDisconnected  CallCode = "ERR_DISCONNECTED"
-	CallClosed        CallCode = "ERR_CLOSED"
+	// CallDisconnected means that there is no connection, or that it has ended.
+	CallDisconnected CallCode = "ERR_DISCONNECTED"
+	// CallClosed means that the program has closed the client.
+	CallClosed CallCode = "ERR_CLOSED"
+	// CallInvalidResult means that the flow's counter shows missing answers.
 	CallInvalidResult CallCode = "ERR_INVALID_RESULT"
-	CallOverloaded    CallCode = "ERR_OVERLOADED"
-	CallUnsupported   CallCode = "ERR_UNSUPPORTED"
+	// CallOverloaded means that WaitingMax calls wait, or that a DEALER has too many of the call's answers unread.
+	CallOverloaded CallCode = "ERR_OVERLOADED"
+	// CallUnsupported means that the connection's version or a DEALER cannot carry the call.
+	CallUnsupported CallCode = "ERR_UNSUPPORTED"
 )
 
 // The codes of [CallPeerError].
 const (
-	CallPeerFrame    CallCode = "ERR_PEER_FRAME"
-	CallPeerHandler  CallCode = "ERR_PEER_HANDLER"
-	CallPeerMessage  CallCode = "ERR_PEER_MESSAGE"
-	CallPeerStalled  CallCode = "ERR_PEER_STALLED"
+	// CallPeerFrame means that a frame is no message of the schema.
+	CallPeerFrame CallCode = "ERR_PEER_FRAME"
+	// CallPeerHandler means that a handler, OnConnect or OnMessage has failed.
+	CallPeerHandler CallCode = "ERR_PEER_HANDLER"
+	// CallPeerMessage means that a message answers no call, has no handler, or does not fit its call.
+	CallPeerMessage CallCode = "ERR_PEER_MESSAGE"
+	// CallPeerStalled means that abandoned calls block a client, or that a closing server has run out of time.
+	CallPeerStalled CallCode = "ERR_PEER_STALLED"
+	// CallPeerOverflow means that more than QueueBytesMax bytes wait for a peer, or from it.
 	CallPeerOverflow CallCode = "ERR_PEER_OVERFLOW"
-	CallPeerLost     CallCode = "ERR_PEER_LOST"
-	CallPeerDropped  CallCode = "ERR_PEER_DROPPED"
-	CallPeerRefused  CallCode = "ERR_PEER_REFUSED"
+	// CallPeerLost means that the connection has failed, or that messages of Send may be lost.
+	CallPeerLost CallCode = "ERR_PEER_LOST"
+	// CallPeerDropped means that messages got no handler, or that an upload has a gap.
+	CallPeerDropped CallCode = "ERR_PEER_DROPPED"
+	// CallPeerRefused means that a TLS handshake has failed.
+	CallPeerRefused CallCode = "ERR_PEER_REFUSED"
 )
 
 // CallOutcome says whether a failed call can have had an effect.

@@ -53,6 +53,10 @@ type CallClientOptions[Client, Message any] struct {
 	// Send, but a call needs another goroutine and another context. Default: the messages are reported to OnError.
 	OnMessage func(ctx context.Context, message Message)
 
+	// Unpack is for a protocol with batches: it returns the messages that an arrived one stands for, which is the message
+	// itself if it is no batch. They take effect in their order, as if they had arrived one by one.
+	Unpack func(message Message) []Message
+
 	// OnError gets the problems of the connection, from any goroutine. Default: a warning of [log/slog].
 	OnError func(problem *CallPeerError)
 }
@@ -120,6 +124,14 @@ func callClientSettingsOf[Client, Message any](
 	}
 	if o.OnMessage != nil {
 		settings.OnMessage = func(ctx context.Context, message any) { o.OnMessage(ctx, message.(Message)) }
+	}
+	if o.Unpack != nil {
+		settings.Unpack = func(message any) (items []any) {
+			for _, item := range o.Unpack(message.(Message)) {
+				items = append(items, item)
+			}
+			return items
+		}
 	}
 	if isDealer && (o.Reconnect || o.OnConnect != nil || o.CloseTimeout != 0 || o.Dial != nil) {
 		err = errors.New("the options Reconnect, OnConnect, CloseTimeout and Dial are not for a DEALER, because libzmq hides its connections")

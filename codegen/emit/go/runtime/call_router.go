@@ -204,11 +204,18 @@ func (r *callRouter) sessionOf(envelope [][]byte) *callSession {
 	}
 	r.peers[peer.key], peer.place = peer, order.PushBack(peer)
 	if order.Len() > callRouterPeersMax {
-		oldest := order.Remove(order.Front()).(*callRouterPeer)
-		delete(r.peers, oldest.key)
-		oldest.session.ended(nil)
+		r.forget(order.Remove(order.Front()).(*callRouterPeer))
 	}
 	return peer.session
+}
+
+// forget lets a session end after its answers. If its peer does not read them, it would never end.
+func (r *callRouter) forget(peer *callRouterPeer) {
+	delete(r.peers, peer.key)
+	peer.session.ended(nil)
+	if _, isBlocked := r.blocked[peer]; isBlocked {
+		peer.session.broken(fmt.Errorf("the peer does not read, and %d others have sent since it did", callRouterPeersMax))
+	}
 }
 
 // keepOpen reports whether the session of a closing server can still answer, and keeps it so until it is drained.

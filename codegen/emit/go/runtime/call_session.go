@@ -32,6 +32,7 @@ type callSession struct {
 
 	queue   callFifo[*callRequest]
 	running []*callRequest
+	ready   callFifo[*callRequest]   // the running requests that no goroutine has taken yet
 	open    map[callKey]*callRequest // the calls that a later frame can cancel or continue
 	// alone is the running request that holds up all later ones, and inOrder the one that holds up those without an id.
 	alone, inOrder *callRequest
@@ -42,7 +43,7 @@ type callSession struct {
 	unreadBytes  int // of further requests that running handlers have not taken
 	pushedBytes  int
 
-	isInBatch, isPaused bool
+	isInBatch, isPaused, hasSpareWorker bool
 	callEnding
 }
 
@@ -293,7 +294,8 @@ func (s *callSession) start(r *callRequest) {
 		s.inOrder = r
 	}
 	s.startClock(r)
-	go s.run(r)
+	s.ready.push(r)
+	s.keepSpareWorker()
 }
 
 // callStoppingMax limits the handlers of cancelled quiet calls that need no place while they stop.

@@ -52,10 +52,29 @@ func (r *callRequest) Value(key any) any {
 	return r.Context.Value(key)
 }
 
-// run is the goroutine of a handler.
-func (s *callSession) run(r *callRequest) {
+// keepSpareWorker makes sure that a goroutine is on its way to the ready requests, so that none waits for a handler that
+// blocks. Quick handlers share a goroutine, which saves each of them the growing of a new stack.
+func (s *callSession) keepSpareWorker() {
+	if !s.hasSpareWorker && !s.ready.isEmpty() {
+		s.hasSpareWorker = true
+		go s.work()
+	}
+}
+
+func (s *callSession) work() {
 	buffer := callNewBuffer()
 	defer buffer.free()
+	s.Lock()
+	for s.hasSpareWorker = false; !s.ready.isEmpty(); s.Lock() {
+		r := s.ready.pop()
+		s.keepSpareWorker()
+		s.Unlock()
+		s.run(r, buffer)
+	}
+	s.Unlock()
+}
+
+func (s *callSession) run(r *callRequest, buffer *callBuffer) {
 	var last []byte
 	handle := func() error {
 		switch r.kind {
