@@ -1,83 +1,69 @@
-// Command hawser-client watches, sets and reads a key of the key-value store, before and after the server was killed:
+// Command hawser-client runs the lines "set KEY VALUE", "get KEY" and "watch KEY" of its standard input on the key-value
+// store:
 //
-//	go run . [HOST:PORT]
+//	go run . a=tcp://HOST:PORT,b=tcp://HOST:PORT
 package main
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
+	"log"
 	"os"
-	"time"
+	"regexp"
+	"strings"
 
 	"example.com/hawser-client/generated/kv"
 )
 
 func main() {
-	address := "127.0.0.1:7000"
-	if len(os.Args) > 1 {
-		address = os.Args[1]
+	log.SetFlags(0)
+	if len(os.Args) != 2 || !regexp.MustCompile(`^([^=,]+=tcp://[^,]+(,|$))+$`).MatchString(os.Args[1]) {
+		log.Print("usage: hawser-client a=tcp://HOST:PORT,b=tcp://HOST:PORT")
+		os.Exit(2)
 	}
-	if err := run(address); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
+	config := Config{Log: log.Printf}
+	for member := range strings.SplitSeq(strings.TrimSuffix(os.Args[1], ","), ",") {
+		name, address, _ := strings.Cut(member, "=")
+		config.Members = append(config.Members, Member{name, address})
+	}
+	if err := runAll(config); err != nil {
+		log.Fatal(err)
 	}
 }
 
-func run(address string) error {
-	news := make(chan string, 16)
-	session, err := Open(address, func(payload []byte) {
-		if message, err := kv.DecodeNotificationMessage(payload); err == nil {
-			notification := message.(*kv.Notification)
-			news <- notification.Key + " is now " + notification.Value
-		}
-	})
+func runAll(config Config) error {
+	session, err := Open(config)
 	if err != nil {
 		return err
 	}
 	defer session.Close()
-	fmt.Printf("session %s, version %d\n", session.ID, session.Version())
-	if err := submit(session, &kv.Watch{Key: "greeting"}); err != nil {
-		return err
+	go printNotifications(session)
+	input := bufio.NewScanner(os.Stdin)
+	for input.Scan() {
+		result, err := run(session, input.Text())
+		if err != nil {
+			return err
+		}
+		fmt.Println(result)
 	}
-	if err := greet(session, news, "hello"); err != nil {
-		return err
-	}
-	fmt.Println("Kill the server and start it again. Then press Enter.")
-	bufio.NewReader(os.Stdin).ReadString('\n')
-	if err := greet(session, news, "bonjour"); err != nil {
-		return err
-	}
-	fmt.Printf("still session %s\n", session.ID)
-	return nil
+	return input.Err()
 }
 
-// greet sets the key, waits for the server's request that says so, and reads the key.
-func greet(session *Session, news <-chan string, greeting string) error {
-	if err := submit(session, &kv.Set{Key: "greeting", Value: greeting}); err != nil {
-		return err
+// words matches a verb, a key, and the rest of the line.
+var words = regexp.MustCompile(`^\s*(\S*)\s*(\S*)\s*(.*?)\s*$`)
+
+func run(session *Session, line string) (string, error) {
+	found := words.FindStringSubmatch(line)
+	switch verb, key, value := found[1], found[2], found[3]; {
+	case verb == "set" && value != "":
+		return "ok", submit(session, &kv.Set{Key: key, Value: value})
+	case verb == "watch" && key != "" && value == "":
+		return "ok", submit(session, &kv.Watch{Key: key})
+	case verb == "get" && key != "" && value == "":
+		return get(session, key)
 	}
-	select {
-	case text := <-news:
-		fmt.Printf("the server says: %s\n", text)
-	case <-time.After(CallTimeout):
-		return ErrTimeout
-	}
-	query, err := kv.AppendQueryMessage(nil, &kv.Get{Key: "greeting"})
-	if err != nil {
-		return err
-	}
-	result, err := session.Query(query)
-	if err != nil {
-		return err
-	}
-	found, err := kv.DecodeQueryResultMessage(result)
-	if err != nil {
-		return err
-	}
-	if present, ok := found.(*kv.Present); ok {
-		fmt.Printf("greeting is %s\n", present.Value)
-	}
-	return nil
+	return "write set KEY VALUE, get KEY or watch KEY", nil
 }
 
 func submit(session *Session, command kv.CommandMessage) error {
@@ -87,4 +73,33 @@ func submit(session *Session, command kv.CommandMessage) error {
 	}
 	_, err = session.Submit(payload)
 	return err
+}
+
+func get(session *Session, key string) (string, error) {
+	query, err := kv.AppendQueryMessage(nil, &kv.Get{Key: key})
+	if err != nil {
+		return "", err
+	}
+	payload, err := session.Query(query)
+	if err != nil {
+		return "", err
+	}
+	result, err := kv.DecodeQueryResultMessage(payload)
+	if present, isPresent := result.(*kv.Present); isPresent {
+		return present.Value, nil
+	}
+	return "(not set)", err
+}
+
+func printNotifications(session *Session) {
+	err := session.Serve(func(payload []byte) error {
+		message, err := kv.DecodeNotificationMessage(payload)
+		if notification, isNotification := message.(*kv.Notification); isNotification {
+			fmt.Printf("%s is now %s\n", notification.Key, notification.Value)
+		}
+		return err
+	})
+	if !errors.Is(err, ErrClosed) {
+		log.Fatal(err)
+	}
 }

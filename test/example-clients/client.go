@@ -12,36 +12,32 @@ import (
 
 func main() {
 	address, task := os.Args[1], os.Args[2]
-	number, _ := strconv.Atoi(os.Args[3])
-	CallTimeout, silenceMax = time.Hour, time.Hour
+	number, err := strconv.Atoi(os.Args[3])
+	check(err)
+	config := Config{Members: []Member{{"a", "tcp://" + address}}, Capabilities: map[string]string{task: "1"}}
+	config.AnswerTimeout, config.CallTimeout = time.Hour, time.Hour
 	if task == "wait" {
-		CallTimeout = time.Duration(number) * time.Millisecond
+		config.CallTimeout, number = time.Duration(number)*time.Millisecond, 1
 	}
 	if task == "idle" {
-		silenceMax = time.Duration(number) * time.Millisecond
+		config.AnswerTimeout = time.Duration(number) * time.Millisecond
 	}
-	session, err := OpenWorker(address, map[string]string{task: "1"}, func(session *Session, payload []byte) {
-		_, err := session.Submit(append([]byte("done "), payload...))
-		check(err)
-	})
+	session, err := Open(config)
 	check(err)
+	defer session.Close()
 	fmt.Println("ready")
-	switch task {
-	case "count":
+	submit := func(command string) error {
+		_, err := session.Submit([]byte(command))
+		return err
+	}
+	if task == "count" || task == "wait" {
 		var group sync.WaitGroup
 		for range number {
-			group.Go(func() {
-				_, err := session.Submit([]byte("count"))
-				check(err)
-			})
+			group.Go(func() { check(submit("count")) })
 		}
 		group.Wait()
-	case "wait":
-		_, err := session.Submit([]byte("count"))
-		check(err)
-	default:
-		<-session.Done()
-		check(session.Err())
+	} else {
+		check(session.Serve(func(payload []byte) error { return submit("done " + string(payload)) }))
 	}
 }
 

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { isJavaMissing, javaCommand } from "../support/java.ts";
 import { isPythonMissing, pythonWith } from "../support/python.ts";
 import { root } from "../support/run-program.ts";
+import { buildGoClient, isGoWithLibzmqMissing } from "./go.ts";
 import { buildJavaClient } from "./java.ts";
 
 /** The program of an example client. It takes the members as its only argument. */
@@ -19,6 +20,7 @@ export const examplePrograms: Readonly<Record<string, ExampleProgram>> = {
       env: await pythonWith("pyzmq"),
     }),
   },
+  Go: { isMissing: isGoWithLibzmqMissing, build: async (folder) => ({ command: [await buildGoClient(folder)] }) },
   Java: {
     isMissing: isJavaMissing,
     build: async (folder) => ({ command: javaCommand(await buildJavaClient(folder), "Client") }),
