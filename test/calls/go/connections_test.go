@@ -155,3 +155,42 @@ func TestCloseConfirmsOnlyHandledMessages(t *testing.T) {
 		})
 	}
 }
+
+func TestServersOnConnectTurnsWaitingRequestsAway(t *testing.T) {
+	decide, handlers, reported := make(chan error), &files{}, make(problems, 4)
+	serving := mixed.CallServerOptions{OnConnect: func(context.Context) error { return <-decide }, OnError: reported.add}
+	client := start(t, handlers, serving, mixed.RequestClientOptions{OnError: ignore[*mixed.CallPeerError]})
+	expectEqual(t, client.Send(t.Context(), &mixed.Touch{Name: "early"}), nil)
+	time.AfterFunc(50*time.Millisecond, func() { decide <- errors.New("not you") })
+	expectEqual(t, errorOf(client.Size(t.Context(), &mixed.Size{Name: "early"})) != nil, true)
+	expectEqual(t, receive(t, reported), mixed.CallPeerHandler)
+	expectMisuse(t, client.Close(), "may not have been handled")
+	expectEqual(t, handlers.timesHandled("early"), 0)
+}
+
+func TestClientsOnConnectHoldsCallsAndCanEndTheConnection(t *testing.T) {
+	cause, handlers := errors.New("the password is wrong"), &files{}
+	onConnect := func(ctx context.Context, client *mixed.RequestClient) error {
+		time.Sleep(50 * time.Millisecond)
+		return errors.Join(errorOf(client.Size(ctx, &mixed.Size{Name: "login"})), cause)
+	}
+	client := start(t, handlers, mixed.CallServerOptions{}, mixed.RequestClientOptions{OnConnect: onConnect, OnError: ignore[*mixed.CallPeerError]})
+	_, err := client.Size(t.Context(), &mixed.Size{Name: "held"})
+	expectFailure(t, err, mixed.CallDisconnected, mixed.CallNotApplied)
+	expectEqual(t, errors.Is(err, cause), true)
+	expectEqual(t, handlers.timesHandled("login"), 1)
+}
+
+func TestOlderVersionRefusesWhatItCannotSay(t *testing.T) {
+	forbidLeaks(t)
+	near, far := net.Pipe()
+	defer far.Close()
+	client := must(mixed.ConnectRequest(near))
+	defer client.Close()
+	hello, _, err := mixed.NewRequestMessageDecoder(far).Decode()
+	expectEqual(t, err, nil)
+	must(far.Write(must(mixed.AppendResponseMessage(nil, &mixed.Versions{ID: hello.GetID(), Oldest: 1, Newest: 1}, mixed.V2))))
+	_, err = client.Size(t.Context(), &mixed.Size{Note: new("only in version 2")})
+	expectFailure(t, err, mixed.CallUnsupported, mixed.CallNotApplied)
+	expectMisuse(t, err, "the client has the versions 1 to 2, and the server version 1")
+}

@@ -38,17 +38,21 @@ func TestLongStreamInBothDirections(t *testing.T) {
 }
 
 // endlessFiles answers Get without an end.
-type endlessFiles struct{ files }
+type endlessFiles struct {
+	files
+	stopped chan struct{}
+}
 
-func (*endlessFiles) Get(context.Context, *mixed.Get) iter.Seq2[mixed.GetAnswer, error] {
+func (f *endlessFiles) Get(context.Context, *mixed.Get) iter.Seq2[mixed.GetAnswer, error] {
 	return func(yield func(mixed.GetAnswer, error) bool) {
+		defer close(f.stopped)
 		for piece := (&mixed.Piece{Data: make([]byte, 64<<10)}); yield(piece, nil); {
 		}
 	}
 }
 
 func TestStuckLoopFailsOnceItHoldsUpOtherCalls(t *testing.T) {
-	client := start(t, &endlessFiles{}, mixed.CallServerOptions{}, mixed.RequestClientOptions{})
+	client := start(t, &endlessFiles{stopped: make(chan struct{})}, mixed.CallServerOptions{}, mixed.RequestClientOptions{})
 	brief := mixed.CallWithTimeout(t.Context(), 500*time.Millisecond)
 	var last error
 	isFirst := true

@@ -52,12 +52,7 @@ func (p *CallPeer[Message]) Done() <-chan struct{} { return p.done }
 
 // End takes no more messages from the peer, and closes its connection after the answers to its calls.
 func (p *CallPeer[Message]) End() {
-	s := p.session
-	s.step(func() {
-		if s.peer == (*callPeer)(p) {
-			s.turnAway()
-		}
-	})
+	p.session.step(func() { p.session.turnAway((*callPeer)(p)) })
 }
 
 // Send sends a message that answers no call, in the version of the peer's latest message. It returns when the connection

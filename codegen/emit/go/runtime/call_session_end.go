@@ -46,21 +46,23 @@ func (s *callSession) renew() {
 }
 
 // turnAway takes no more messages from the peer. The requests that have waited for OnConnect are turned away too.
-func (s *callSession) turnAway() {
-	if s.alone != nil && s.alone.kind == callKindSetUp {
+func (s *callSession) turnAway(peer *callPeer) {
+	if s.alone != nil && s.alone.kind == callKindSetUp && s.alone.peer == peer {
 		isBehindDrop := false
 		s.dropWaiting(func(r *callRequest) bool {
 			isBehindDrop = isBehindDrop || r.kind == callKindOneWay
-			return isBehindDrop
+			return isBehindDrop && r.peer == peer
 		})
-		s.endCalls(func(r *callRequest) bool { return r.place == 0 })
+		s.endCalls(func(r *callRequest) bool { return r.place == 0 && r.peer == peer })
 	}
-	if s.isRenewable() {
+	switch {
+	case peer != s.peer:
+	case s.isRenewable():
 		s.renew()
-		return
+	default:
+		s.refusesOneWay = true
+		s.beginToEnd()
 	}
-	s.refusesOneWay = true
-	s.beginToEnd()
 }
 
 // takeNothingMore is for a message that got no handler. The earlier requests are still answered.

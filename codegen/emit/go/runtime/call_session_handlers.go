@@ -203,8 +203,8 @@ func (s *callSession) failHandler(r *callRequest, cause error) {
 	s.report(problem)
 	switch {
 	case r.isOver:
-	case r.kind == callKindSetUp && r.peer == s.peer:
-		s.turnAway()
+	case r.kind == callKindSetUp:
+		s.turnAway(r.peer)
 	case r.kind == callKindCall:
 		s.setOver(r, cause)
 		s.sendVerdict(r, problem)
