@@ -22,7 +22,7 @@ import runtime.CallException.Code;
  * @param connection set for the argument of {@code onConnect}
  */
 record CallClient(CallClientCore core, long timeoutNanos, CallSession connection) {
-  /** A virtual thread would wait for a poller and then for a carrier, which doubles the time of a single call. */
+  /** Virtual threads would cost each call a further change of thread, and wait while handlers occupy all carriers. */
   private static final ThreadFactory THREADS = Thread.ofPlatform().name("calls-client").daemon().factory();
 
   /** The values that a counter needs over ZeroMQ. It would not show the loss of exactly that many messages. */

@@ -40,6 +40,9 @@ interface CallLink {
   /** Takes a frame, also if the link is full. */
   void write(byte[] frame);
 
+  /** Lets the frames of the present thread wait until it says false, so that they share one write. */
+  default void setCorked(boolean isCorked) {}
+
   default void setReading(boolean isReading) {}
 
   /** Ends this side after the written frames, and reads on. */

@@ -103,8 +103,11 @@ final class CallSession implements CallLink.Events {
   private void deliver(List<CallMessage> messages) {
     Iterator<CallMessage> rest = messages.iterator();
     while (rest.hasNext()) {
-      // The step ends by handing over the answers before the message, and later ones wait for the next step.
+      // The step ends by handing over the answers before the message, and later ones wait for the next step. The
+      // stages of those answers often start further calls.
+      link.setCorked(true);
       Object unclaimed = core.monitor.get(() -> receiveUntilUnclaimed(rest));
+      link.setCorked(false);
       if (unclaimed != null) {
         passOn(unclaimed);
       }

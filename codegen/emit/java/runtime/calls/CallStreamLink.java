@@ -32,9 +32,13 @@ final class CallStreamLink implements CallLink {
   private Events events;
   private Thread reader;
   private Thread writer;
+  private Thread corkedBy;
   private List<byte[]> frames = new ArrayList<>();
   private long frameBytes;
+
+  /** Whether the writer will look at {@code frames} without being woken. */
   private boolean isWriting;
+
   private boolean wantsEvent;
   private boolean isEnding;
   private volatile boolean hasEndedOutput;
@@ -83,9 +87,15 @@ final class CallStreamLink implements CallLink {
     }
     frames.add(frame);
     frameBytes += frame.length;
-    if (frames.size() == 1 && !isWriting) {
-      LockSupport.unpark(writer);
+    if (Thread.currentThread() != corkedBy) {
+      wakeWriter();
     }
+  }
+
+  @Override
+  public synchronized void setCorked(boolean isCorked) {
+    corkedBy = isCorked ? Thread.currentThread() : null;
+    wakeWriter();
   }
 
   @Override
@@ -138,6 +148,13 @@ final class CallStreamLink implements CallLink {
   @Override
   public List<Certificate> certificates() {
     return socket.certificates();
+  }
+
+  private void wakeWriter() {
+    if (!isWriting && !frames.isEmpty()) {
+      isWriting = true;
+      LockSupport.unpark(writer);
+    }
   }
 
   private void linger() {
@@ -228,6 +245,10 @@ final class CallStreamLink implements CallLink {
   /** Returns whether more frames can come. */
   private boolean writeWaiting() throws IOException {
     while (true) {
+      // The handlers that are ready to run can then add their answers to this write.
+      if (writer.isVirtual()) {
+        Thread.yield();
+      }
       List<byte[]> batch;
       boolean isEventDue;
       boolean isLast;
