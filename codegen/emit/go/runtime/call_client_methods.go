@@ -19,8 +19,13 @@ func callOnce[Answer any](ctx context.Context, h callHandle, flow string, reques
 	if err := h.client.await(ctx, call); err != nil {
 		return none, err
 	}
-	call.awaitUpload(ctx)
-	return call.answer.(Answer), nil
+	answer := call.answer.(Answer)
+	if more == nil {
+		call.free()
+	} else {
+		call.awaitUpload(ctx)
+	}
+	return answer, nil
 }
 
 // callSeveral returns the answers of a call that begins with the loop over them.
@@ -61,7 +66,7 @@ func (h callHandle) send(ctx context.Context, message any) error {
 	if index == -1 {
 		return errors.New("the message of Send is nil")
 	}
-	call := &callProgress{ask: table.oneWay[index].part, message: message}
+	call := callNewProgress(nil, table.oneWay[index].part, message)
 	if err := h.start(ctx, call); err != nil {
 		return err
 	}
@@ -92,7 +97,8 @@ func (h callHandle) startCall(ctx context.Context, name string, request any, mor
 	case c.settings.OnMessage != nil && ctx.Value(callPushKey{c}) != nil:
 		return nil, fmt.Errorf("%s has the context of OnMessage, and answers wait until that returns: use another goroutine and context", name)
 	}
-	call := &callProgress{flow: flow, ask: flow.ask, message: request, more: more}
+	call := callNewProgress(flow, flow.ask, request)
+	call.more = more
 	return call, h.start(ctx, call)
 }
 
@@ -107,7 +113,7 @@ func (h callHandle) start(ctx context.Context, call *callProgress) error {
 	if err := c.takeGivenID(call); err != nil {
 		return err
 	}
-	call.news, call.boundTo, call.alarm.owner = make(chan struct{}, 1), h.connection, call
+	call.boundTo = h.connection
 	isFromOnMessage := call.flow == nil && ctx.Value(callPushKey{c}) != nil
 	c.Lock()
 	defer c.Unlock()

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"sync"
 	"time"
 )
 
@@ -61,6 +62,26 @@ type callProgress struct {
 	err       error
 }
 
+// callSpareProgress has calls that are over. A call and its channel are most of the memory that a small call allocates.
+var callSpareProgress = sync.Pool{New: func() any { return &callProgress{news: make(chan struct{}, 1)} }}
+
+func callNewProgress(flow *callFlow, ask *callPart, message any) *callProgress {
+	p := callSpareProgress.Get().(*callProgress)
+	p.flow, p.ask, p.message, p.alarm.owner = flow, ask, message, p
+	return p
+}
+
+// free is only for a call with one request, whose one answer has come.
+func (p *callProgress) free() {
+	// The notice is still there if the caller has woken for its context.
+	select {
+	case <-p.news:
+	default:
+	}
+	*p = callProgress{news: p.news}
+	callSpareProgress.Put(p)
+}
+
 func (p *callProgress) key() callKey { return callKey{p.flow.match, p.id} }
 
 func (p *callProgress) errorOf(failure callFailure) error {
@@ -82,15 +103,14 @@ func (c *callClient) settle(call *callProgress, answer any, err error) {
 		return
 	}
 	call.isSettled, call.answer, call.err, call.message = true, answer, err, nil
-	callNotify(call.news)
 	if call.more != nil {
 		c.changed.Broadcast()
 	}
+	callNotify(call.news)
 }
 
-// finish forgets a call, which frees its id.
+// finish forgets a call, which frees its id. With an answer, nothing may touch the call afterwards: its caller reuses it.
 func (c *callClient) finish(call *callProgress, answer any, err error) {
-	c.settle(call, answer, err)
 	c.alarms.clear(&call.alarm)
 	if call.state == callWaiting {
 		c.dequeue(call)
@@ -101,6 +121,7 @@ func (c *callClient) finish(call *callProgress, answer any, err error) {
 	c.move(call, callOver)
 	// A waiting call may have been the one that was to take a free id.
 	c.recallFor(call)
+	c.settle(call, answer, err)
 }
 
 // abort is for a program that no longer waits for a call.

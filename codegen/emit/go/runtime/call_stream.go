@@ -20,6 +20,7 @@ type callStream struct {
 	inbound, outbound *callCodec
 	maxSize           int
 	events            callEvents
+	isInputEmpty      bool // the last read has taken all that had arrived
 
 	full atomic.Bool
 	// hasRead is closed at the end of the input, and hasWritten at that of the output.
@@ -56,7 +57,13 @@ func (s *callStream) start(events callEvents) {
 // Read is for the decoder, which calls it only when it has no complete frame left.
 func (s *callStream) Read(target []byte) (int, error) {
 	s.events.drained()
-	return s.conn.Read(target)
+	if s.isInputEmpty {
+		// This read would find nothing yet, so the goroutines that the last frames have woken go first.
+		runtime.Gosched()
+	}
+	count, err := s.conn.Read(target)
+	s.isInputEmpty = count < len(target)
+	return count, err
 }
 
 func (s *callStream) readAll() {
@@ -136,8 +143,10 @@ func (s *callStream) startWriter() {
 // writeAll leaves isWriting set after the end of the output, so that nothing writes again.
 func (s *callStream) writeAll() {
 	for {
-		// Other goroutines that are about to send can add their frames to this write.
-		runtime.Gosched()
+		if !s.isFull() {
+			// Other goroutines that are about to send can add their frames to this write.
+			runtime.Gosched()
+		}
 		s.mutex.Lock()
 		batch, isEnding := s.pending, s.isEnding
 		hasNews := s.full.Swap(false) || (batch == nil && s.isWatched)
