@@ -3,6 +3,7 @@ import { type CallsMeasurements, calls } from "./show/calls.ts";
 import { type CodecMeasurements, codec } from "./show/codec.ts";
 import { type CodegenMeasurements, codegen } from "./show/codegen.ts";
 import { type EditingMeasurements, editing } from "./show/editing.ts";
+import { type GrpcMeasurements, grpc } from "./show/grpc.ts";
 import { type KeysMeasurements, keys } from "./show/keys.ts";
 import { type LanguagesMeasurements, languages } from "./show/languages.ts";
 import { type LedgerMeasurements, ledger } from "./show/ledger.ts";
@@ -27,6 +28,7 @@ export interface Measurements {
   readonly stores: StoresMeasurements;
   readonly codec: CodecMeasurements;
   readonly calls: CallsMeasurements;
+  readonly grpc: GrpcMeasurements;
   readonly languages: LanguagesMeasurements;
   readonly bundle: BundleMeasurements;
   readonly codegen: CodegenMeasurements;
@@ -60,6 +62,7 @@ export const benchmarks: { readonly [Each in Name]: Benchmark<Measurements[Each]
   stores: { show: { result: storesResults, details: storesDetails }, runsBuild: true },
   codec: { show: codec },
   calls: { show: calls, runsBuild: true },
+  grpc: { show: grpc },
   languages: { show: languages },
   bundle: { show: bundle },
   codegen: { show: codegen, runsBuild: true },

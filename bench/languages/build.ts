@@ -50,14 +50,16 @@ function protoc(folder: string, ...args: readonly string[]): void {
   run(folder, interpreter, "-m", "grpc_tools.protoc", "-I", here, ...args, "messages.proto");
 }
 
-function installPython(): void {
+/** Returns the interpreter that has the packages. */
+export function installPython(): string {
   const needed = readFileSync(join(python, "requirements.txt"), "utf8");
   const done = join(python, "generated/requirements.txt");
-  if (existsSync(done) && readFileSync(done, "utf8") === needed) return;
+  if (existsSync(done) && readFileSync(done, "utf8") === needed) return interpreter;
   mkdirSync(join(python, "generated"), { recursive: true });
   run(python, "python3", "-m", "venv", "generated/venv");
   run(python, interpreter, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "-r", "requirements.txt");
   writeFileSync(done, needed);
+  return interpreter;
 }
 
 export function run(folder: string, command: string, ...args: readonly string[]): string {

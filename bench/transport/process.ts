@@ -72,7 +72,7 @@ export function killPeersAtExit(): void {
  * Gives the server its own core, and the other processes the remaining ones. Otherwise the results would depend on the
  * scheduler. If this is impossible, the system decides.
  */
-function placement(script: string): readonly string[] {
+export function placement(script: string): readonly string[] {
   const cores = cpus().length;
   if (cores < 2 || spawnSync("taskset", ["--version"]).status !== 0) return [];
   const isOnServerCore = script.includes("server.child");
