@@ -24,7 +24,8 @@ export class Certificates {
   constructor() {
     onTestFinished(() => rmSync(this.#directory, { recursive: true }));
     this.ca = this.#fileNames("ca");
-    const subject = ["-subj", "/CN=hawser test authority"];
+    // Python accepts no authority without this extension.
+    const subject = ["-subj", "/CN=hawser test authority", "-addext", "keyUsage=critical,keyCertSign,cRLSign"];
     this.#openssl("req", "-x509", ...NEW_KEY, ...subject, "-keyout", this.ca.keyFile, "-out", this.ca.certFile);
   }
 

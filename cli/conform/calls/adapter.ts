@@ -8,9 +8,9 @@ export interface AdapterAction {
   readonly action: string;
   readonly family?: string;
   readonly link?: LinkName;
-  readonly address?: string;
+  readonly address?: string | undefined;
   readonly options?: AdapterOptions;
-  readonly call?: number;
+  readonly call?: number | undefined;
   readonly hex?: string;
   readonly count?: number;
   readonly timeoutMs?: number | undefined;
@@ -32,7 +32,7 @@ export interface AdapterEvent {
   readonly code?: string | undefined;
   readonly outcome?: string | undefined;
   readonly version?: number;
-  readonly address?: string;
+  readonly address?: string | undefined;
   readonly count?: number;
 }
 

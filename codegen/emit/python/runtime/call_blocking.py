@@ -2,6 +2,7 @@
 
 import asyncio
 import concurrent.futures
+import contextlib
 import copy
 import queue
 import threading
@@ -116,8 +117,9 @@ class _LoopThread(threading.Thread):
         super().__init__(name="hawser-calls", daemon=True)
         self._client = client
         self._connected = concurrent.futures.Future[None]()
-        # Guards `_is_running`, so that no work goes to a loop that has stopped.
+        # Guards the next two, so that no job goes to a loop that has stopped.
         self._lock = threading.Lock()
+        self._jobs: list[_Job[Any]] = []
         self._is_running = True
         self.start()
         self._connected.result()
@@ -136,15 +138,26 @@ class _LoopThread(threading.Thread):
         if threading.current_thread() is self:
             work.close()
             raise RuntimeError("a callback cannot wait for its own client: hand the work to another thread")
+        job = _Job(work)
         with self._lock:
-            future = asyncio.run_coroutine_threadsafe(work, self._loop) if self._is_running else None
-        if future is None:
+            is_running = self._is_running
+            if is_running:
+                self._jobs.append(job)
+                # Jobs that come before the loop has woken share one system call.
+                if len(self._jobs) == 1:
+                    self._loop.call_soon_threadsafe(self._start_jobs)
+        if not is_running:
             return _after_the_end(work)
         try:
-            return future.result()
-        finally:
+            job.done.acquire()
+        except BaseException:
             # After a KeyboardInterrupt the call would go on.
-            future.cancel()
+            with contextlib.suppress(RuntimeError):
+                self._loop.call_soon_threadsafe(job.cancel)
+            raise
+        if job.error is not None:
+            raise job.error
+        return job.result
 
     def finish(self) -> None:
         with self._lock:
@@ -152,6 +165,12 @@ class _LoopThread(threading.Thread):
                 self._loop.call_soon_threadsafe(self._client._connected().core.close)
         if threading.current_thread() is not self:
             self.join()
+
+    def _start_jobs(self) -> None:
+        with self._lock:
+            jobs, self._jobs = self._jobs, []
+        for job in jobs:
+            job.task = asyncio.Task(job.run(), loop=self._loop, eager_start=True)
 
     async def _serve(self) -> None:
         self._loop = asyncio.get_running_loop()
@@ -167,6 +186,31 @@ class _LoopThread(threading.Thread):
         # Work that has come meanwhile starts in the first turn, and fails in the second.
         await asyncio.sleep(0)
         await asyncio.sleep(0)
+
+
+class _Job[Result]:
+    """Work for the loop's thread. ``run_coroutine_threadsafe`` would take longer than the call itself."""
+
+    result: Result
+    error: BaseException | None = None
+    task: asyncio.Task[None] | None = None
+
+    def __init__(self, work: Coroutine[Any, Any, Result]) -> None:
+        self._work = work
+        self.done = threading.Lock()
+        self.done.acquire()
+
+    async def run(self) -> None:
+        try:
+            self.result = await self._work
+        except (Exception, asyncio.CancelledError) as error:
+            self.error = error
+        finally:
+            self.done.release()
+
+    def cancel(self) -> None:
+        if self.task is not None:
+            self.task.cancel()
 
 
 def _after_the_end[Result](work: Coroutine[Any, Any, Result]) -> Result:

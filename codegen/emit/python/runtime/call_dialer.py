@@ -6,8 +6,9 @@ import inspect
 import random
 import socket
 import ssl
+from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from typing import Any, Protocol, runtime_checkable
+from typing import Any
 
 from .call_core import ClientCore, Failure, Settings
 from .call_flows import CONNECT_TIMEOUT_SECONDS, IN_FLIGHT_MAX, TIMEOUT_SECONDS, CallError, Calls, PeerError, report
@@ -15,10 +16,10 @@ from .call_links import Link, spawn
 from .call_streams import StreamLink, TlsLink, frame_end_of, host_and_port
 
 
-@runtime_checkable
-class Connector(Protocol):
-    """What ``Dealer`` has."""
+class Connector(ABC):
+    """The base of ``Dealer``."""
 
+    @abstractmethod
     def open(self) -> Link: ...
 
 

@@ -4,8 +4,9 @@ import asyncio
 import inspect
 import socket
 import ssl
+from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable
-from typing import Any, ClassVar, Protocol, Self, TypedDict, Unpack, runtime_checkable
+from typing import Any, ClassVar, Self, TypedDict, Unpack
 
 from .call_flows import IN_FLIGHT_MAX, QUEUE_BYTES_MAX, Calls, PeerError, check_options, report
 from .call_links import Link, spawn
@@ -34,13 +35,14 @@ class ServerOptions[Message](TypedDict, total=False):
     """Gets each problem, and the address of its peer. By default problems are logged as warnings."""
 
 
-@runtime_checkable
-class Listener(Protocol):
-    """What ``Router`` has."""
+class Listener(ABC):
+    """The base of ``Router``."""
 
+    @abstractmethod
     def listen(self, accept: Callable[[Link, bool], Served | None]) -> str:
         """Returns the address."""
 
+    @abstractmethod
     async def close(self) -> None: ...
 
 

@@ -8,12 +8,14 @@ from typing import override
 import zmq
 import zmq.asyncio
 
+from .call_dialer import Connector
 from .call_flows import LINGER_SECONDS, MESSAGES_PER_TURN
 from .call_links import Link
 from .call_served import Served
+from .call_server import Listener
 
 
-class Dealer:
+class Dealer(Connector):
     """libzmq reconnects silently, so the calls of a lost connection fail only at their timeout."""
 
     def __init__(self, socket: zmq.Socket[bytes], *, delimiter: bool = False) -> None:
@@ -23,6 +25,7 @@ class Dealer:
             raise ValueError("the socket has a routing id, so it can get an earlier one's answers: leave it out")
         self._envelope = (b"",) if delimiter else ()
 
+    @override
     def open(self) -> Link:
         link = _SocketLink(self._socket, self._envelope)
         link.closed.add_done_callback(lambda _: self._socket.close())
@@ -41,7 +44,7 @@ class Dealer:
         return link
 
 
-class Router:
+class Router(Listener):
     """Each envelope, which is all parts before the last, is a peer with its own limits. Answers repeat it."""
 
     def __init__(self, socket: zmq.Socket[bytes]) -> None:
@@ -54,11 +57,13 @@ class Router:
             is_long: OrderedDict[tuple[bytes, ...], tuple[_SocketLink, Served]]() for is_long in (False, True)
         }
 
+    @override
     def listen(self, accept: Callable[[Link, bool], Served | None]) -> str:
         self._accept = accept
         self._socket.start(self._receive)
         return self._socket.raw.get_string(zmq.LAST_ENDPOINT)
 
+    @override
     async def close(self) -> None:
         self._socket.close()
 

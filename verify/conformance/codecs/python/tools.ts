@@ -3,9 +3,9 @@ import { dirname, join } from "node:path";
 import { run, runStep } from "../../run-command.ts";
 import { root } from "../schemas.ts";
 
-const checkers = ["mypy==2.5.0", "ruff==0.17.9", "numpy==2.6.0"];
+const checkers = ["mypy==2.5.0", "ruff==0.17.9", "numpy==2.6.0", "pyzmq==27.3.0"];
 
-/** Installs packages, by default the checkers and NumPy, unless an earlier run has. Returns their folder, which is for `PYTHONPATH`. */
+/** Installs packages, by default the checkers, NumPy and pyzmq, unless an earlier run has. Returns their folder, which is for `PYTHONPATH`. */
 export async function pythonTools(packages: readonly string[] = checkers): Promise<string> {
   const version = (await run(root, ["python3", "--version"])).output;
   const folder = join(root, "node_modules/.cache/hawser", [version, ...packages].join("-").replaceAll(/[^\w.]+/g, "-"));

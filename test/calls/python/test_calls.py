@@ -1,0 +1,283 @@
+"""Python's calls as programs use them, with the package of ../mixed.yaml. The conversations cover the wire."""
+
+import asyncio
+import contextlib
+import gc
+import os
+import random
+import socket
+import tempfile
+import threading
+import unittest
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+
+import mixed
+from mixed.calls import (
+    BlockingRequestClient,
+    CallError,
+    PeerError,
+    RequestClient,
+    RequestHandlers,
+    RequestServer,
+)
+
+SEED = int(os.environ["SEED"])
+HERE = "tcp://127.0.0.1:0"
+
+
+class Files(RequestHandlers):
+    """A name is a number, and each answer follows from it. A note is the seconds that the handler takes."""
+
+    def __init__(self):
+        self.started = Counter()
+        self.touched = []
+        self.running = 0
+
+    @contextlib.contextmanager
+    def counted(self, name):
+        self.started[name] += 1
+        self.running += 1
+        try:
+            yield
+        finally:
+            self.running -= 1
+
+    async def size(self, request, context):
+        with self.counted(request.name):
+            if request.note:
+                await asyncio.sleep(float(request.note))
+            return mixed.Sized(0, int(request.name))
+
+    async def put(self, request, more, context):
+        with self.counted(request.name):
+            return mixed.Sized(0, sum([len(chunk.data) async for chunk in more]))
+
+    async def get(self, request, context):
+        with self.counted(request.name):
+            for index in range(20):
+                await asyncio.sleep(0)
+                yield mixed.Piece(0, 0, f"{request.name}/{index}".encode(), index == 19)
+
+    async def copy(self, request, more, context):
+        async for chunk in more:
+            yield mixed.Copied(
+                0, 0, chunk.data, mixed.Progress(mixed.State.FINISHED if chunk.done else mixed.State.RUNNING)
+            )
+
+    async def watch(self, request, context):
+        with self.counted(request.name):
+            yield mixed.Changed(0, 0, "before")
+            await context.peer.send(mixed.Welcome(0))
+            yield mixed.Changed(0, 0, "after")
+            await asyncio.Event().wait()
+
+    async def erase(self, request, context):
+        context.peer.end()
+        return SHARED
+
+    async def on_touch(self, message, context):
+        await asyncio.sleep(0)
+        self.touched.append(message.name)
+
+
+SHARED = mixed.Sized(0, 7)
+
+
+def chunks(count):
+    return (mixed.Chunk(0, 0, b"ab", index == count - 1) for index in range(count))
+
+
+async def until(condition):
+    async with asyncio.timeout(30):
+        while not condition():
+            await asyncio.sleep(0.005)
+
+
+class Served(unittest.IsolatedAsyncioTestCase):
+    async def asyncSetUp(self):
+        loop = asyncio.get_running_loop()
+        loop.set_debug(False)
+        self.loop_errors, self.files, self.errors = [], Files(), []
+        loop.set_exception_handler(lambda _, context: self.loop_errors.append(context))
+        server = RequestServer(self.files, HERE, on_error=lambda error, _: self.errors.append(error.code))
+        self.address = (await self.enterAsyncContext(server)).address
+
+    async def asyncTearDown(self):
+        gc.collect()
+        self.assertEqual(self.loop_errors, [])
+
+
+class WithAsyncio(Served):
+    async def test_break_cancels_the_handler(self):
+        async with RequestClient(self.address, on_message=lambda _: None) as client:
+            async for _ in client.watch(name="1"):
+                break
+            await until(lambda: self.files.running == 0)
+
+    async def test_a_push_comes_between_the_answers_of_one_stream(self):
+        seen = []
+        async with RequestClient(self.address, on_message=lambda _: seen.append("push")) as client:
+            async for answer in client.watch(name="1"):
+                seen.append(answer.name)
+                if answer.name == "after":
+                    break
+        self.assertEqual(seen, ["before", "push", "after"])
+
+    async def test_a_shared_answer_stays_as_it_is(self):
+        async with RequestClient(self.address) as client:
+            self.assertEqual(await client.erase(name="1"), mixed.Sized(1, 7))
+        self.assertEqual(SHARED.id, 0)
+
+    async def test_an_invalid_request_is_the_codecs_error_also_while_it_waits(self):
+        async with RequestClient(self.address) as client:
+            for _ in ("before the server has named its versions", "after that"):
+                with self.assertRaises(mixed.WireError):
+                    await client.size(name="x" * 256)
+                self.assertEqual((await client.size(name="5")).size, 5)
+
+    async def test_messages_are_handled_in_order_before_the_close_returns(self):
+        names = [str(number) for number in range(2000)]
+        async with RequestClient(self.address) as client:
+            for name in names:
+                await client.send(mixed.Touch(0, name))
+        self.assertEqual(self.files.touched, names)
+
+    async def test_a_message_without_a_handler_fails_the_close(self):
+        client = await RequestClient(self.address, on_error=lambda _: None).connect()
+        await client.send(mixed.Log(0))
+        with self.assertRaisesRegex(PeerError, "ERR_PEER_LOST"):
+            await client.close()
+        self.assertIn("ERR_PEER_MESSAGE", self.errors)
+
+    async def test_the_programs_own_sockets(self):
+        path = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "socket")
+        listener, connection = socket.socket(socket.AF_UNIX), socket.socket(socket.AF_UNIX)
+        listener.bind(path)
+        async with RequestServer(self.files, listener):
+            connection.connect(path)
+            async with RequestClient(connection) as client:
+                self.assertEqual((await client.put(chunks(3), name="1")).size, 6)
+
+    async def test_misuse_is_named(self):
+        class Plain(Files):
+            def size(self, request, context):
+                return SHARED
+
+        for error, problem, act in [
+            (ValueError, "must be like tcp://", lambda: RequestClient("127.0.0.1:7100")),
+            (TypeError, "timeout_ms is no option", lambda: RequestClient(self.address, timeout_ms=5)),
+            (ValueError, "positive and finite", lambda: RequestClient(self.address, timeout=0)),
+            (ValueError, r"one of \[1, 2\]", lambda: RequestClient(self.address, version=3)),
+            (TypeError, "size must be an async def", lambda: RequestServer(Plain(), HERE)),
+            (TypeError, "instance of RequestHandlers", lambda: RequestServer(Files, HERE)),
+            (RuntimeError, "not connected", lambda: RequestClient(self.address).get(name="1")),
+        ]:
+            with self.subTest(problem), self.assertRaisesRegex(error, problem):
+                act()
+
+    async def test_random_timeouts_cancels_and_lost_connections(self):
+        """No call gets another one's answer, none has two handlers, and one that was not applied has none."""
+        chance, unapplied, outcomes = random.Random(SEED), [], Counter()
+
+        async def call(client, name):
+            timeout = chance.choice([0.001, 0.02, 10])
+            match chance.randrange(4):
+                case 0:
+                    answers = [piece.data async for piece in client.get(name=name, timeout=timeout)]
+                    self.assertEqual(answers, [f"{name}/{index}".encode() for index in range(20)])
+                case 1:
+                    self.assertEqual(
+                        (await client.put(chunks(count := 1 + int(name) % 9), name=name)).size, 2 * count
+                    )
+                case _:
+                    note = chance.choice([None, "0", "0.03"])
+                    self.assertEqual((await client.size(name=name, note=note, timeout=timeout)).size, int(name))
+
+        async def caller(client, first):
+            for name in map(str, range(first, first + 40)):
+                try:
+                    async with asyncio.timeout(chance.choice([0, 0.005, None, None, None])):
+                        await call(client, name)
+                    outcomes["answer"] += 1
+                    if chance.random() < 0.002:
+                        await client.erase(name=name)
+                except TimeoutError:
+                    outcomes["cancelled"] += 1
+                except CallError as error:
+                    outcomes[error.outcome] += 1
+                    unapplied.extend([name] if error.outcome == "not-applied" and "Erase" not in str(error) else [])
+
+        options = {"reconnect": True, "in_flight_max": 50, "on_error": lambda error: outcomes.update([error.code])}
+        async with RequestClient(self.address, **options) as client:
+            await asyncio.gather(*(caller(client, 40 * number) for number in range(150)))
+        await until(lambda: self.files.running == 0)
+        self.assertEqual(set(self.files.started.values()), {1})
+        self.assertEqual([name for name in unapplied if name in self.files.started], [])
+        self.assertEqual(set(outcomes) - {"ERR_PEER_LOST"}, {"answer", "cancelled", "unknown", "not-applied"})
+        self.assertEqual(set(self.errors) - {"ERR_PEER_LOST"}, set())
+
+
+class WithThreads(Served):
+    async def test_many_threads_and_a_close(self):
+        def caller(client, first):
+            try:
+                for number in range(first, first + 100_000):
+                    self.assertEqual(client.size(name=str(number)).size, number)
+            except CallError as error:
+                return error.code, error.outcome == "unknown" or str(number) not in self.files.started
+
+        def run():
+            with ThreadPoolExecutor(32) as pool, BlockingRequestClient(self.address) as client:
+                callers = [pool.submit(caller, client, 100_000 * number) for number in range(32)]
+                for number in range(300):
+                    client.size(name=str(9_000_000 + number))
+            return {future.result() for future in callers}
+
+        self.assertEqual(await asyncio.to_thread(run), {("ERR_CLOSED", True)})
+        self.assertEqual([thread for thread in threading.enumerate() if thread.name.startswith("hawser")], [])
+
+    async def test_streams_in_both_directions(self):
+        def run():
+            answered = threading.Semaphore()
+
+            def requests():
+                for chunk in chunks(5):
+                    answered.acquire()
+                    yield chunk
+
+            with BlockingRequestClient(self.address, on_message=lambda _: None) as client:
+                for _ in client.watch(name="1"):
+                    break
+                # Each request waits for the answer to the one before.
+                return [answered.release() or answer.index for answer in client.copy(requests())]
+
+        self.assertEqual(await asyncio.to_thread(run), [0, 1, 2, 3, 4])
+        self.assertEqual(self.files.running, 0)
+
+    async def test_callbacks_can_log_in_and_send_but_not_wait(self):
+        refusals = []
+
+        def run():
+            def on_message(_):
+                client.send(mixed.Touch(0, "pushed"))
+                try:
+                    client.size(name="3")
+                except RuntimeError as error:
+                    refusals.append(str(error))
+
+            client = BlockingRequestClient(
+                self.address, on_message=on_message, on_connect=lambda own: own.size(name="1")
+            )
+            with client, client.watch(name="2") as answers:
+                return [next(answers).name, next(answers).name]
+
+        self.assertEqual(await asyncio.to_thread(run), ["before", "after"])
+        self.assertEqual((list(self.files.started), self.files.touched), (["1", "2"], ["pushed"]))
+        self.assertRegex(refusals[0], "cannot wait for its own client")
+
+    async def test_no_server_is_a_typed_error(self):
+        with socket.socket() as unused:
+            unused.bind(("127.0.0.1", 0))
+            with self.assertRaisesRegex(CallError, "ERR_DISCONNECTED, outcome not-applied"):
+                BlockingRequestClient(f"tcp://127.0.0.1:{unused.getsockname()[1]}")
