@@ -28,3 +28,6 @@ export function checkSnapshot(index: number, { isSaving, snapshotIndex, delivere
   const range = `above ${snapshotIndex}, the last snapshot, and at most ${deliveredIndex}, the last entry given out`;
   throw new InvalidArgumentError(`the index of a snapshot must be ${range}, not ${index}`);
 }
+
+/** `hawser/run` needs it too. In a module of the engine, the build would put that module beside the packages of `run`. */
+export const DEFAULT_ETCD_PREFIX = "hawser/";

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import type { ConsensusEngine } from "../engine/consensus.ts";
+import { DEFAULT_ETCD_PREFIX } from "../engine/engine-arguments.ts";
 import type { EtcdEngineOptions, EtcdSnapshotOptions } from "../engine/etcd/options.ts";
-import { DEFAULT_PREFIX } from "../engine/etcd/store/store-keys.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import type { ClusterFlags } from "../server/archive/restore-advice.ts";
 import type { ServerOptions } from "../server/options.ts";
@@ -132,7 +132,7 @@ export function clusterFlagsOf(settings: Settings): ClusterFlags | undefined {
   const snapshots = path("snapshots");
   return {
     etcd: settings.list("etcd")?.join(),
-    prefix: settings.text("etcdPrefix") ?? DEFAULT_PREFIX,
+    prefix: settings.text("etcdPrefix") ?? DEFAULT_ETCD_PREFIX,
     cacert: path("etcdCa"),
     cert: path("etcdCert"),
     key: path("etcdKey"),

@@ -7,10 +7,10 @@ import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { callSafely, warnOnceOf } from "../../shell/call-safely.ts";
 import { checkKeys, count, describe, duration, flag, text } from "../../shell/check-options.ts";
 import { leavesMachineInClearText } from "../../shell/clear-text.ts";
+import { DEFAULT_ETCD_PREFIX } from "../engine-arguments.ts";
 import { withPort } from "./client/addresses.ts";
 import type { EtcdClientOptions, EtcdTls } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
-import { DEFAULT_PREFIX } from "./store/store-keys.ts";
 
 /** Options of `etcdEngine`. */
 export interface EtcdEngineOptions {
@@ -168,7 +168,7 @@ export function checkEtcdEngineOptions(options: EtcdEngineOptions): CheckedEtcdE
   return {
     client: { endpoints, tls, user },
     memberId: checkMemberId(options.memberId),
-    prefix: checkPrefix(options.prefix ?? DEFAULT_PREFIX),
+    prefix: checkPrefix(options.prefix ?? DEFAULT_ETCD_PREFIX),
     electionTimeoutMs: checkElectionTimeout(options.electionTimeoutMs),
     storageQuotaBytes: count("storageQuotaBytes", options.storageQuotaBytes, limits.etcdStorageQuotaBytes),
     snapshots: options.snapshots && checkSnapshots(options.snapshots, tls),

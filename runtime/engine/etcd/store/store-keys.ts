@@ -207,5 +207,3 @@ export class StoreKeys {
 function padded(number: number): string {
   return String(number).padStart(16, "0");
 }
-
-export const DEFAULT_PREFIX = "hawser/";
