@@ -167,6 +167,7 @@ class WithAsyncio(Served):
         for error, problem, act in [
             (ValueError, "must be like tcp://", lambda: RequestClient("127.0.0.1:7100")),
             (TypeError, "timeout_ms is no option", lambda: RequestClient(self.address, timeout_ms=5)),
+            (TypeError, "must be an ssl.SSLContext", lambda: RequestClient(self.address, tls=None)),
             (ValueError, "positive and finite", lambda: RequestClient(self.address, timeout=0)),
             (ValueError, r"one of \[1, 2\]", lambda: RequestClient(self.address, version=3)),
             (TypeError, "size must be an async def", lambda: RequestServer(Plain(), HERE)),

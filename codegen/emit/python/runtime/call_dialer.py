@@ -129,7 +129,7 @@ class Dialer:
             try:
                 self.core.connected(await self._open())
                 return
-            except OSError as cause:
+            except Exception as cause:
                 reason = f"no connection to {self._target}: {cause!r}"
 
     async def _open(self) -> Link:

@@ -3,6 +3,7 @@
 import copy
 import logging
 import math
+import ssl
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal
@@ -185,6 +186,8 @@ def check_options(options: Mapping[str, object], known: Collection[str]) -> None
             raise TypeError(f"{name} is no option; these are: {', '.join(sorted(known))}")
         if (name.startswith("on_") or name == "unpack") and not callable(value):
             raise TypeError(f"{name} is {value!r}, it must be a function")
+        if name == "tls" and not isinstance(value, ssl.SSLContext):
+            raise TypeError(f"tls is {value!r}, it must be an ssl.SSLContext, such as ssl.create_default_context()")
         if name.endswith("timeout"):
             check_seconds(name, value)
         if (name.endswith("_max") or name == "max_size") and (type(value) is not int or value < 1):

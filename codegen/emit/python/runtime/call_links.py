@@ -60,7 +60,7 @@ class Link(ABC):
 
     def set_reading(self, is_reading: bool) -> None:
         """Only a stream can pause."""
-        assert is_reading
+        raise NotImplementedError
 
     def end(self) -> None:
         """Only a stream can end its own direction, and go on reading."""
