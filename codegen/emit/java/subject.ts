@@ -1,4 +1,5 @@
 import type { Values } from "../../model/conditions.ts";
+import type { Mark } from "../../model/model.ts";
 import type { Property } from "../../plan/checks.ts";
 import type { Literal } from "../../plan/literals.ts";
 import type { Shape } from "../../plan/shapes.ts";
@@ -71,7 +72,7 @@ export class Subject {
     return `${this.plain} ${operator} ${integerText(number)}`;
   }
 
-  among({ is = [], ranges = [] }: Values, isNot = false): string {
+  among({ is = [], ranges = [] }: Values | Mark, isNot = false): string {
     const tests = [
       ...is.map((plain) => this.compare("==", plain)),
       ...ranges.map(({ min, max }) => `${this.compare(">=", min)} && ${this.compare("<=", max)}`),
