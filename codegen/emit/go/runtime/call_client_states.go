@@ -160,7 +160,8 @@ func (c *callClient) abandon(call *callProgress, err error) {
 		n.writeOwn(flow.cancel.ask, callStamp{version: call.version, id: call.id})
 	case flow.isInOrder() && flow.more != nil && !call.hasEndedRequests && c.end == nil:
 		// The server would wait for the rest, and could answer no later call before that.
-		c.replaceConnection("a call of " + flow.name + " was left before the end of its requests; always end them, if need be with a message that gives up")
+		const cure = "always end them, if need be with a message that gives up"
+		c.replaceConnection("a call of " + flow.name + " was left before the end of its requests; " + cure)
 	case flow.isStream():
 		call.endlessAt = callAfter(min(call.timeout, c.settings.Timeout))
 	}
@@ -210,7 +211,8 @@ func (c *callClient) timeOut(call *callProgress, cause error) {
 	}
 	c.giveUp(call, callFailure{CallTimeout, "its time is over" + c.hintAtTimeout(call), cause})
 	if isBlocked {
-		c.replaceConnection("calls that the program has given up still hold the ids or places that " + call.flow.name + " needs; set Reconnect, or give the flow a cancel")
+		const cure = "set Reconnect, or give the flow a cancel"
+		c.replaceConnection("calls that the program has given up hold the ids or places that " + call.flow.name + " needs; " + cure)
 	}
 }
 
