@@ -6,6 +6,7 @@ import { freePort } from "../support/child-server.ts";
 import { newDirectory } from "../support/directories.ts";
 import { followPage } from "../support/follow-page.ts";
 import { root, runProgram } from "../support/run-program.ts";
+import { isMissing } from "./languages/languages.ts";
 
 function newFolder(): string {
   const folder = newDirectory(join(root, "test/tmp-calls-"));
@@ -25,7 +26,8 @@ function compilerErrors(folder: string): string {
 
 const hawser = (folder: string, ...args: readonly string[]) => runProgram(join(root, "cli/main.ts"), args, folder);
 
-test("the guide works as printed, and compiles", async () => {
+test("the guide works as printed, and compiles", { timeout: 300_000 }, async ({ skip }) => {
+  if (Object.values(isMissing).includes(true)) skip("it needs python3, go and javac");
   const folder = newFolder();
   await followPage("docs/protocols/calls.md", {
     folder,

@@ -82,6 +82,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "verify/calls/": [...core, ...generator, "runtime/calls"],
   "test/calls/go/": [...conformance, "examples", "templates", "verify/calls", "bench/calls"],
   "test/calls/java/": [...generator, "codegen/emit/java", "codegen/drivers", "examples/device", "verify/calls"],
+  "test/calls/generated-code": [...core, ...toolkit, "runtime/calls", "templates"],
   "test/calls/languages/": [...toolkit, "runtime/calls", "examples/device"],
   "test/calls/python/": [...conformance, "examples", "bench/calls"],
   "test/capture/": [...generator, "generated", "cli/capture", "cli/frames"],
