@@ -15,6 +15,7 @@ import { serverCalls } from "./server-calls.ts";
 import { serverConnections } from "./server-connections.ts";
 import { ServerStage } from "./server-stage.ts";
 import { Steered } from "./steered.ts";
+import { zeromqPackage } from "./zeromq-package.ts";
 
 export interface ConversationSettings {
   readonly link: LinkName;
@@ -35,6 +36,8 @@ export function conversationTests(
   families: readonly FamilyCalls[],
   settings: ConversationSettings,
 ): readonly Test[] {
+  // A missing package must not look like a failure of the tested code.
+  if (settings.link === "zeromq") zeromqPackage();
   return families.flatMap((calls) => {
     const material = new Material(codecs, calls, settings.link);
     for (const { codec } of material.isTcp ? [material.requests, material.answers] : []) {

@@ -6,6 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type FrameEnd, StreamDecoder } from "../../../runtime/wire/index.ts";
 import { settleMs } from "../limits.ts";
 import type { LinkName } from "./adapter.ts";
+import { zeromqPackage } from "./zeromq-package.ts";
 
 /** What a socket has received. A stream ends in order, or is reset. */
 export type Arrival = Uint8Array | "end" | "reset" | Error;
@@ -89,7 +90,7 @@ function zeromqSockets(cleanup: DisposableStack): Sockets {
   const options = { linger: 0, sendHighWaterMark: 0 };
   return {
     async listen(accept) {
-      const router = new (await import("zeromq")).Router(options);
+      const router = new (zeromqPackage().Router)(options);
       await router.bind(`tcp://${HOST}:0`);
       let receive: ((arrival: Arrival) => void) | undefined;
       void read(router, (parts) => {
@@ -99,7 +100,7 @@ function zeromqSockets(cleanup: DisposableStack): Sockets {
       return router.lastEndpoint as string;
     },
     async dial(address, receive) {
-      const dealer = new (await import("zeromq")).Dealer(options);
+      const dealer = new (zeromqPackage().Dealer)(options);
       dealer.connect(`tcp://${HOST}:${portOf(address)}`);
       void read(dealer, (parts) => receive(parts.at(-1) as Uint8Array));
       return socketOf(dealer, []);

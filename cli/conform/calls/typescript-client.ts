@@ -13,6 +13,7 @@ import {
 import type { AdapterAction } from "./adapter.ts";
 import type { Message } from "./family-messages.ts";
 import { Commands, hexIn, messageOf, type Side } from "./typescript-steering.ts";
+import { zeromqPackage } from "./zeromq-package.ts";
 
 class SteeredCall {
   readonly reads = new Commands();
@@ -65,7 +66,7 @@ async function open(side: Side, { link, address = "", options = {} }: AdapterAct
   };
   const closing = (client: CallClient<CallTypes>) => cleanup.adopt(client, () => void client.close().catch(() => {}));
   if (link === "zeromq") {
-    const dealer = new (await import("zeromq")).Dealer();
+    const dealer = new (zeromqPackage().Dealer)();
     dealer.connect(address);
     return closing(connectZeromq(calls, dealer, own));
   }

@@ -14,6 +14,7 @@ import {
 import type { AdapterAction } from "./adapter.ts";
 import type { Message } from "./family-messages.ts";
 import { Commands, hexIn, messageOf, type Side } from "./typescript-steering.ts";
+import { zeromqPackage } from "./zeromq-package.ts";
 
 class SteeredHandler {
   readonly commands = new Commands();
@@ -89,7 +90,7 @@ async function listen(
     ...(onConnect !== undefined && { onConnect: ({ peer }) => peer.send(messageOf(calls.answers, onConnect)) }),
   };
   if (link === "zeromq") {
-    const router = new (await import("zeromq")).Router();
+    const router = new (zeromqPackage().Router)();
     await router.bind(`tcp://${HOST}:0`);
     cleanup.defer(() => router.closed || router.close());
     return { address: router.lastEndpoint as string, close: serveZeromq(calls, router, handlers, own).close };

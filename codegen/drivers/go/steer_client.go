@@ -17,7 +17,11 @@ type steeredCall struct {
 
 // steerClient opens a client, and returns the function that follows the further commands.
 func steerClient(f *family, first command) func(command) {
-	client := must(f.connect(first))
+	client, err := f.connect(first)
+	if err != nil {
+		emit(withCode(event{"event": "error"}, err))
+		return func(command) {}
+	}
 	emit(event{"event": "ready"})
 	calls := map[int]*steeredCall{}
 	// Send blocks, so the messages leave from one goroutine, which keeps their order.

@@ -128,7 +128,10 @@ export class CallMessages {
 
 /** Within a class, a method would also hide a built-in type from the annotations of the others. */
 export function methodName({ name }: Pick<PlannedFlow, "name">): string {
-  return unusedName(new Set("bool bytes close connect float functions int send str wait_closed".split(" ")), snakeCase(name));
+  return unusedName(
+    new Set("bool bytes close connect float functions int send str wait_closed".split(" ")),
+    snakeCase(name),
+  );
 }
 
 /** The handler of a message without an answer, such as `on_touch`. */

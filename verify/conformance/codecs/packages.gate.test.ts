@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { runCommand } from "../../../cli/command.ts";
 import { generateCommand } from "../../../cli/generate/generate.ts";
-import { packageName } from "../../../codegen/emit/python/names.ts";
+import { callModules, packageName } from "../../../codegen/emit/python/names.ts";
 import { plain } from "../../../codegen/paint.ts";
 import { sharedDirectory } from "../../../test/support/directories.ts";
 import { root } from "./schemas.ts";
@@ -75,15 +75,19 @@ describe.runIf(has("python3", "--version"))("Python", () => {
   });
 
   // If this fails, avoid the new import or make it lazy. Renaming more packages would break their users.
-  test("a package loads no module that its own name could shadow", async () => {
+  test.each(["codec", "calls"])("a package's %s loads no module that its own name could shadow", async (part) => {
     const [out] = await generated("s.yaml", { "s.yaml": schemaWith("own", byte) });
     const runtime = join(root, "codegen/emit/python/runtime");
-    const files = readdirSync(runtime).filter((file) => /^[a-z]\w*\.py$/.test(file));
+    const files = readdirSync(runtime).filter(
+      (file) =>
+        /^[a-z]\w*\.py$/.test(file) && file !== "call_zeromq.py" && (part === "calls" || !file.startsWith("call_")),
+    );
+    const isRefused = (name: string) => part === "calls" && callModules.has(name);
     const imports = files.map((file) => `runtime.${file.slice(0, -3)}`);
     const program = `import sys, own, ${imports}; print(*sys.modules.keys() & sys.stdlib_module_names)`;
     const loaded = outputOf(out, ["python3", "-SBc", program], { PYTHONPATH: join(runtime, "..") }).split(" ");
     expect(loaded).toContain("dataclasses");
-    expect(loaded.filter((name) => !name.includes("_") && packageName(name) === name)).toEqual([]);
+    expect(loaded.filter((name) => !name.includes("_") && packageName(name) === name && !isRefused(name))).toEqual([]);
   });
 
   test("JSON has an exponent only where JavaScript writes one", async () => {
