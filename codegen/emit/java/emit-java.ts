@@ -40,6 +40,8 @@ export function emitJava(
     );
   if (java.functions !== undefined) sources.set("Functions", inPackage(name, java.functions));
   const ofCalls = calls.families.length === 0 ? [] : [...callRuntime(calls.names)];
+  // A package has all public classes of calls, so that code for any schema can name them.
+  for (const [type, text] of ofCalls) if (/^public /m.test(text)) sources.set(type, inPackage(name, text));
   // The map grows while files of the runtime name further ones.
   for (const source of sources.values()) {
     const used = wordsIn(source);

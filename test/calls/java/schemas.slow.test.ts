@@ -6,7 +6,6 @@ import { callRuntimeClasses } from "../../../codegen/emit/java/calls/call-names.
 import { callableFlows } from "../../../codegen/plan/callable-flows.ts";
 import { loadSchema } from "../../../codegen/schema/load.ts";
 import { checkedSchema } from "../../../verify/conformance/codecs/schemas.ts";
-import { schemaOf } from "../../java/schemas.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { isJavaMissing, javaCommand, javaSources, outputOf } from "../../support/java.ts";
 import { root } from "../../support/run-program.ts";
@@ -28,6 +27,8 @@ describe.skipIf(isJavaMissing())(
       const folder = newDirectory();
       for (const schema of schemas)
         await generateCalls(folder, schema, `of${basename(schema, ".yaml").replaceAll("-", "")}`);
+      // This schema has no stream of answers, and the adapter is the same for all.
+      writeAdapter(folder, "examples/device/logger.yaml", "oflogger");
       await compileCalls(folder);
     });
 
@@ -54,8 +55,7 @@ describe.skipIf(isJavaMissing())(
         Object.keys,
       );
       const names = [...new Set(code.join("\n").match(/\b[A-Z][A-Za-z\d]*[a-z][A-Za-z\d]*\b/g))].filter(
-        (name) =>
-          !own.includes(name) && loadSchema(schemaOf({ [name]: { byte: { type: "u8", example: 1 } } }), "a.yaml").ok,
+        (name) => !own.includes(name) && isAllowed(name),
       );
       expect(names).toEqual(expect.arrayContaining([...callRuntimeClasses, "Thread", "RequestClient", "SizeAnswer"]));
       schema.frame.header.kind = "tag<u16>";
@@ -67,3 +67,8 @@ describe.skipIf(isJavaMissing())(
     });
   },
 );
+
+function isAllowed(message: string): boolean {
+  const schema = `{ protocol: one, doc: Has a message., frame: { tag: u8 }, messages: { any: { ${message}: { tag: 1 } } } }`;
+  return loadSchema(schema, "one.yaml").ok;
+}
