@@ -122,7 +122,7 @@ describe("writeOutput", () => {
     const loaded = loadSchema(text, "kv.yaml");
     if (!loaded.ok) throw new Error("the schema of the example is wrong");
     const options = {
-      emit: outputNames.filter((name) => name !== "react" && name !== "calls"),
+      emit: outputNames.filter((name) => !["react", "calls", "zeromq"].includes(name)),
       wireImport: "hawser/wire",
       importExtension: ".js",
       sourceName: "kv.yaml",
@@ -133,7 +133,7 @@ describe("writeOutput", () => {
     if (!called.ok) throw new Error("the schema with calls is wrong");
     const given = [
       ...generate(loaded.document, options),
-      ...generate(called.document, { ...options, emit: ["calls"] }),
+      ...generate(called.document, { ...options, emit: ["typescript", "python", "go", "java", "calls", "zeromq"] }),
       ...generate(short.document, { ...options, emit: ["typescript", "react"] }),
     ];
     expect(given.length).toBeGreaterThan(outputNames.length);

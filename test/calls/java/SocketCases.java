@@ -1,4 +1,5 @@
 import java.io.File;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -14,6 +15,7 @@ import java.util.concurrent.Callable;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import mixed.CallException;
 import mixed.RequestClient;
@@ -68,6 +70,12 @@ final class SocketCases {
     try (var server = ClientServer.serve(
         "tcp://127.0.0.1:0", new ShelfHandlers(), options -> options.tls(tls).onError((_, _) -> {}))) {
       receipts(() -> ClientClient.connect(server.address().replace("127.0.0.1", "localhost"), all -> all.tls(tls)));
+    }
+    ServerSocket own = tls.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    try (var _ = ClientServer.serve(own, new ShelfHandlers(), options -> options.onError((_, _) -> {}));
+        var older = (SSLSocket) tls.getSocketFactory().createSocket(own.getInetAddress(), own.getLocalPort())) {
+      older.setEnabledProtocols(new String[] {"TLSv1.2"});
+      Checks.thrown(IOException.class, older::startHandshake);
     }
   }
 

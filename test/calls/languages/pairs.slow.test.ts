@@ -1,6 +1,7 @@
 /** The client of each language with the server of each, over TCP, TLS and ZeroMQ. */
 
 import { mkdirSync } from "node:fs";
+import { connect, type Socket } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Adapter, AdapterOptions } from "../../../cli/conform/calls/adapter.ts";
@@ -72,6 +73,29 @@ describe("a protocol with all of calls", async () => {
       await sendAndClose(client, server, hexOf({ type: "Touch", id: 0, name: "e" }), link !== "zeromq");
     });
   });
+
+  test.for(present)(
+    "%s closes the connections with the oldest unfinished frames",
+    { timeout: 300_000 },
+    async (language) => {
+      const { client, server, call, port } = await open({ client: "typescript", server: language }, "tcp");
+      const start = Buffer.alloc(50 * 2 ** 20);
+      start.writeUInt32BE(60 * 2 ** 20);
+      const sockets: Socket[] = [];
+      for (let count = 0; count < 7; count++) {
+        const socket = connect(port, "127.0.0.1").on("error", () => {});
+        onTestFinished(() => void socket.destroy());
+        sockets.push(socket.resume());
+        await new Promise((resolve) => socket.write(start, resolve));
+      }
+      // Five of them fit into 256 MiB.
+      const expected = [true, true, false, false, false, false, false];
+      await expect.poll(() => sockets.map(({ destroyed }) => destroyed), { timeout: 20_000 }).toEqual(expected);
+      await server.expect({ event: "error", code: "ERR_PEER_LOST" });
+      server.tell({ action: "fail", call: await call(1, { type: "Size", name: "a" }) });
+      await client.expect({ event: "failed", call: 1, code: "ERR_HANDLER_FAILED" });
+    },
+  );
 
   test.for(present)("%s refuses a certificate for another host", { timeout: 300_000 }, async (language) => {
     const { client } = await open({ client: language, server: "typescript" }, "tls", "DNS:other.example", false);
@@ -163,7 +187,7 @@ async function protocol(name: string, family: string, answering: string) {
       client.tell({ action: "call", call: number, hex: hexOf({ ...request, id: 0 }), timeoutMs: 60_000 });
       return (await server.expect({ event: "request", hex: hexOf({ ...request, id: number }) })).call!;
     }
-    return { client, server, call };
+    return { client, server, call, port: Number(new URL(address!).port) };
   }
   return { open, hexOf };
 }

@@ -6,7 +6,7 @@ export const callRuntimeFiles: Readonly<Record<"core" | "stream" | "zeromq", rea
     client_send client_states client_versions server server_peer session session_end session_handlers session_uploads`.split(
     /\s+/,
   ),
-  stream: ["network", "stream"],
+  stream: ["network", "stream", "unfinished"],
   zeromq: ["dealer", "router", "socket"],
 };
 

@@ -200,6 +200,7 @@ func (s *CallServer) accept(conn net.Conn) *callSession {
 		}
 	}
 	link := callNewStream(conn, &s.table.requests, &s.table.answers, s.settings.MaxSize)
+	link.unfinished.evict = func(cause error) { link.events.broken(cause) }
 	session := s.add(link, identity)
 	if session == nil {
 		link.reset()

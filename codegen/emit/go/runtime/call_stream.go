@@ -21,6 +21,7 @@ type callStream struct {
 	maxSize           int
 	events            callEvents
 	isInputEmpty      bool // the last read has taken all that had arrived
+	unfinished        callUnfinished
 
 	full atomic.Bool
 	// hasRead is closed at the end of the input, and hasWritten at that of the output.
@@ -61,7 +62,9 @@ func (s *callStream) Read(target []byte) (int, error) {
 		// This read would find nothing yet, so the goroutines that the last frames have woken go first.
 		runtime.Gosched()
 	}
+	s.unfinished.hold()
 	count, err := s.conn.Read(target)
+	s.unfinished.received += count
 	s.isInputEmpty = count < len(target)
 	return count, err
 }
@@ -70,8 +73,10 @@ func (s *callStream) readAll() {
 	next := s.inbound.frames(s, s.maxSize)
 	frame, err := next()
 	for ; err == nil; frame, err = next() {
+		s.unfinished.release()
 		s.events.received(frame)
 	}
+	s.unfinished.release()
 	isOrderly := err == io.EOF
 	if _, isBad := errors.AsType[*WireError](err); isBad {
 		s.events.badFrame(err)

@@ -75,6 +75,6 @@ export const callRuntimeClasses: readonly string[] = [
   ...publicRuntime,
   ...`CallClient CallClientCore CallCodec CallConnection CallDeadlines CallDealer CallDialer CallFailure CallField CallFlow
   CallFollowUps CallFuture CallHandlers CallId CallLimits CallLink CallListener CallMessage CallMonitor CallProgress CallProtocol
-  CallRequest CallRouter CallServedPeer CallService CallSession CallSignal CallStreamLink CallTable CallUnhandled CallUpload
-  CallVersions CallZeromqSocket`.split(/\s+/),
+  CallRequest CallRouter CallServedPeer CallService CallSession CallSignal CallStreamLink CallTable CallUnfinished CallUnhandled
+  CallUpload CallVersions CallZeromqSocket`.split(/\s+/),
 ];

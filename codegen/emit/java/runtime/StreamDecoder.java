@@ -126,4 +126,8 @@ public final class StreamDecoder<M> {
   public byte[] rest() {
     return queue.copy(queue.size());
   }
+
+  int heldBytes() {
+    return queue.size();
+  }
 }

@@ -135,7 +135,9 @@ class Server[Handlers, Message]:
     def _new_link(self) -> StreamLink:
         calls, tls = self._calls, self._options.get("tls")
         args = calls.answers, calls.requests, self._options.get("max_size", calls.requests.max_size), self._opened
-        return StreamLink(*args) if tls is None else TlsLink(tls, None, True, *args)
+        link = StreamLink(*args) if tls is None else TlsLink(tls, None, True, *args)
+        link.limits_unfinished = True
+        return link
 
     def _opened(self, link: Link | Exception) -> None:
         if isinstance(link, Exception):

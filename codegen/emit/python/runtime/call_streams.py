@@ -11,6 +11,7 @@ from urllib.parse import urlsplit
 
 from .call_flows import CONNECT_TIMEOUT_SECONDS, LINGER_SECONDS, Codec
 from .call_links import Link, LinkEvents
+from .call_unfinished import unfinished_frames
 from .stream_decoder import StreamDecoder
 from .stream_line import frame_on_line
 from .wire import WireError
@@ -20,6 +21,8 @@ class StreamLink(Link, asyncio.BufferedProtocol):
     """It reads nothing before ``attach``. ``opened`` gets it when it can be used, or the reason why it cannot."""
 
     is_stream = True
+    limits_unfinished = False
+    """Only a server sets it, because a client chooses its servers."""
 
     def __init__(
         self, sent: Codec, received: Codec, max_size: int, opened: Callable[[Link | Exception], None]
@@ -33,6 +36,7 @@ class StreamLink(Link, asyncio.BufferedProtocol):
         self._frame_bytes = 0
         self._is_flush_due = self._has_ended = self._has_peer_ended = self._is_closing = False
         self._timer: asyncio.TimerHandle | None = None
+        self._failure: Exception | None = None
         self._buffer = memoryview(bytearray(_READ_BYTES_MIN))
 
     @property
@@ -154,7 +158,10 @@ class StreamLink(Link, asyncio.BufferedProtocol):
     def connection_lost(self, exc: Exception | None) -> None:
         if self._timer is not None:
             self._timer.cancel()
-        self._became_lost(exc)
+        unfinished_frames.hold(self._evict, 0, True)
+        # The program may keep the peer, and so this link.
+        self._decoder._stream.data.clear()
+        self._became_lost(self._failure or exc)
 
     def _begin(self) -> None:
         self._transport.pause_reading()
@@ -172,8 +179,13 @@ class StreamLink(Link, asyncio.BufferedProtocol):
             self._send(_start_of_frame(self._sent))
 
     def _receive(self, data: bytes | memoryview) -> None:
-        if self.events is not None and not self._is_closing:
-            self.events.received(self._decoder.feed(data))
+        if self.events is None or self._is_closing:
+            return
+        frames, held = self._decoder.feed(data), self._decoder._stream.data
+        before = len(held)
+        self.events.received(frames)
+        if self.limits_unfinished:
+            unfinished_frames.hold(self._evict, len(held), len(held) < before)
 
     def _receive_end(self) -> None:
         self._has_peer_ended = True
@@ -181,6 +193,15 @@ class StreamLink(Link, asyncio.BufferedProtocol):
             self.events.received(self._decoder.finish())
         if self.events is not None and not self._is_closing:
             self.events.ended()
+
+    def _evict(self, failure: Exception) -> None:
+        # The program may have closed the loop with its connections open.
+        with contextlib.suppress(RuntimeError):
+            self.loop.call_soon_threadsafe(self._fail, failure)
+
+    def _fail(self, failure: Exception) -> None:
+        self._failure = self._failure or failure
+        self.reset()
 
     def _flush_late(self) -> None:
         self._is_flush_due = False
@@ -201,7 +222,6 @@ class TlsLink(StreamLink):
         self._incoming, self._outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
         self._tls = context.wrap_bio(self._incoming, self._outgoing, is_server, host)
         self._is_open = False
-        self._failure: Exception | None = None
 
     @override
     def attach(self, events: LinkEvents) -> None:
@@ -219,7 +239,7 @@ class TlsLink(StreamLink):
     def connection_lost(self, exc: Exception | None) -> None:
         if not self._is_open:
             self._opened(self._failure or exc or ConnectionError("the connection has ended in the handshake"))
-        super().connection_lost(self._failure or exc)
+        super().connection_lost(exc)
 
     @override
     def _begin(self) -> None:
@@ -273,10 +293,6 @@ class TlsLink(StreamLink):
         if self._timer is not None:
             self._timer.cancel()
         super()._begin()
-
-    def _fail(self, failure: Exception) -> None:
-        self._failure = self._failure or failure
-        self.reset()
 
 
 def frame_end_of(codec: Codec) -> Mapping[str, Any]:

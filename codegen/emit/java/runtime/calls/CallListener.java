@@ -102,7 +102,8 @@ final class CallListener<A> {
     try {
       CallSocket socket = handshake(accepted);
       var decoder = protocol.requests.streamDecoder(protocol::decodeRequest, service.options.maxSize);
-      CallLink link = new CallStreamLink(socket, decoder, THREADS, protocol.endIsReceipt ? protocol.answers : null);
+      var link = new CallStreamLink(socket, decoder, THREADS, protocol.endIsReceipt ? protocol.answers : null);
+      link.limitUnfinished();
       if (service.accept(link) == null) {
         link.reset();
       }
@@ -118,6 +119,9 @@ final class CallListener<A> {
     Thread self = Thread.currentThread();
     Future<?> limit = service.timer.schedule(self::interrupt, CallLimits.CONNECT_NANOS, TimeUnit.NANOSECONDS);
     try {
+      if (accepted instanceof SSLSocket own) {
+        own.setSSLParameters(CallSocket.withTrueEnds(own.getSSLParameters(), service.protocol));
+      }
       CallSocket plain = accepted instanceof Socket tcp ? CallSocket.of(tcp) : CallSocket.of((SocketChannel) accepted);
       if (service.options.tls == null) {
         return plain;

@@ -103,13 +103,17 @@ public final class CallSocket {
     return new InetSocketAddress(address.getHostString(), address.getPort());
   }
 
-  /** Makes the handshake on a layer above this socket. The TCP beneath stays at hand for a reset. */
-  CallSocket secured(SSLSocket layer, SSLParameters parameters, CallProtocol protocol) throws IOException {
+  /** Before 1.3, TLS answers the peer's end by itself, which would confirm messages that no handler has seen. */
+  static SSLParameters withTrueEnds(SSLParameters parameters, CallProtocol protocol) {
     if (protocol.endIsReceipt) {
-      // Earlier versions answer the peer's end by themselves, which would confirm messages that no handler has seen.
       parameters.setProtocols(new String[] {"TLSv1.3"});
     }
-    layer.setSSLParameters(parameters);
+    return parameters;
+  }
+
+  /** Makes the handshake on a layer above this socket. The TCP beneath stays at hand for a reset. */
+  CallSocket secured(SSLSocket layer, SSLParameters parameters, CallProtocol protocol) throws IOException {
+    layer.setSSLParameters(withTrueEnds(parameters, protocol));
     layer.startHandshake();
     return new CallSocket(layer, tcp);
   }

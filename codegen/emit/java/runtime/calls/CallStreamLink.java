@@ -30,6 +30,10 @@ final class CallStreamLink implements CallLink {
   private final CountDownLatch running = new CountDownLatch(2);
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private Events events;
+
+  /** Null for a client, which chooses its servers. */
+  private CallUnfinished unfinished;
+
   private Thread reader;
   private Thread writer;
   private Thread corkedBy;
@@ -50,6 +54,11 @@ final class CallStreamLink implements CallLink {
     this.decoder = decoder;
     this.threads = threads;
     this.breaksOff = breaksOff;
+  }
+
+  /** Call it before {@link #start}. */
+  void limitUnfinished() {
+    unfinished = new CallUnfinished(this::lose);
   }
 
   @Override
@@ -182,6 +191,9 @@ final class CallStreamLink implements CallLink {
         if (isDecoding && !isClosing) {
           decoder.push(ByteBuffer.wrap(chunk, 0, count));
           isDecoding = deliver();
+          if (unfinished != null) {
+            unfinished.hold(decoder.heldBytes());
+          }
         }
         if (count == chunk.length && count < READ_BYTES_MAX) {
           chunk = new byte[count * 4];
@@ -195,7 +207,14 @@ final class CallStreamLink implements CallLink {
     } catch (Throwable failure) {
       lose(failure);
     } finally {
+      releaseUnfinished();
       running.countDown();
+    }
+  }
+
+  private void releaseUnfinished() {
+    if (unfinished != null) {
+      unfinished.release();
     }
   }
 
@@ -220,6 +239,7 @@ final class CallStreamLink implements CallLink {
       bad = error;
     }
     if (!messages.isEmpty()) {
+      releaseUnfinished();
       events.received(messages);
     }
     if (bad != null) {
