@@ -1,5 +1,6 @@
 /** Conversations about a client's calls: their ids, their order, their time limits and their streams. */
 
+import { setTimeout as delay } from "node:timers/promises";
 import { deadlineMs, floodBytesMax, wrappingIdsMax } from "../limits.ts";
 import type { ArrivedCall, ClientStage } from "./client-stage.ts";
 import { type Conversations, onlyIf } from "./conversation.ts";
@@ -207,6 +208,20 @@ export const clientCalls: Conversations<ClientStage> = {
       stage.client.tell({ action: "more", call: call.call });
       await stage.expectFailure(call.call, "ERR_INVALID_ARGUMENT");
       await stage.expectStop(call);
+    },
+  },
+
+  "long-upload": {
+    note: "the time limit of an upload is for each of its requests",
+    flows: (material) => material.uploads.filter((flow) => !flow.plan.quiet && material.isCallable(flow)),
+    async play(stage, flow, material) {
+      await stage.connect();
+      const call = await stage.call(flow, { timeoutMs: 4 * deadlineMs });
+      for (let position = 0; position < 5; position++) {
+        await delay(deadlineMs);
+        await sendMore(stage, call, flow.more[0] as Message, position, material);
+      }
+      await stage.client.expectNothing();
     },
   },
 

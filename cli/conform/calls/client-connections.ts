@@ -184,6 +184,23 @@ export const clientConnections: Conversations<ClientStage> = {
       await stage.client.expect({ event: "closed", code: "ERR_PEER_LOST" });
     },
   },
+
+  "message-after-call": {
+    note: "an answer does not confirm a message that has left after its request",
+    flows: ({ singles, oneWay, isTcp }) => onlyIf(oneWay && isTcp, singles),
+    async play(stage, flow, { oneWay }) {
+      await stage.connect();
+      const call = await stage.call(flow);
+      const sent = stage.tell("send", oneWay as Message);
+      await stage.server.expectMessage(oneWay as Message);
+      await stage.client.expect({ event: "end", call: sent });
+      stage.versions = undefined;
+      await stage.answer(call);
+      stage.client.tell({ action: "close" });
+      stage.server.stream.resetAndDestroy();
+      await stage.client.expect({ event: "closed", code: "ERR_PEER_LOST" });
+    },
+  },
 };
 
 async function sendAndClose(stage: ClientStage, message: Message, beforeClose?: () => void): Promise<void> {

@@ -61,6 +61,13 @@ export class FamilyMessages {
     return errorOf(() => this.codec.encode(message, version)) === undefined;
   }
 
+  /** What arrives of a message in a version, which leaves out ignorable fields. `undefined` if it cannot be sent. */
+  asIn(message: Message, version: number | undefined): Message | undefined {
+    if (!this.canEncode(message, version)) return undefined;
+    const arrived = this.decode(this.codec.encode(message, version));
+    return this.canEncode(arrived, undefined) ? arrived : undefined;
+  }
+
   decode(frame: Uint8Array): Message {
     return this.codec.decode(frame).message as Message;
   }

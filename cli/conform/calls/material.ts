@@ -60,12 +60,12 @@ export class Material {
   /** The single flows whose examples the oldest version can express. */
   get old(): readonly SampleFlow[] {
     const { oldest, requests, answers } = this;
-    const isOld = (flow: SampleFlow) =>
-      flow.plan.rows.some(({ versions }) => versions.includes(oldest as number) && versions.includes(this.newest)) &&
-      answers.canEncode(inCall(flow, flow.last[0] as Message, idAt(flow, 0)), oldest);
+    const isOld = ({ plan }: SampleFlow) =>
+      plan.rows.some(({ versions }) => versions.includes(oldest as number) && versions.includes(this.newest));
     return (oldest === undefined ? [] : this.singles.filter(isOld)).flatMap((flow) => {
-      const ask = requests.all(flow.ask.type).find((one) => requests.canEncode(one, oldest));
-      return ask === undefined ? [] : [{ ...flow, ask }];
+      const [ask] = requests.all(flow.ask.type).flatMap((one) => requests.asIn(one, oldest) ?? []);
+      const last = answers.asIn(inCall(flow, flow.last[0] as Message, idAt(flow, 0)), oldest);
+      return ask === undefined || last === undefined ? [] : [{ ...flow, ask, last: [last] }];
     });
   }
 

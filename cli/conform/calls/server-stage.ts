@@ -89,6 +89,8 @@ export class ServerStage {
     position = 0,
   ): Promise<void> {
     this.server.tell({ action: "answer", call, hex: this.#material.answers.hex(answer) });
+    // A handler with several answers may run on after the last one.
+    if (flow.plan.partial.length > 0 && flow.last.includes(answer)) this.server.tell({ action: "finish", call });
     await this.client.expectMessage(inCall(flow, answer, id, position));
   }
 

@@ -160,6 +160,6 @@ function writeDoc(writer: PythonWriter, doc: string): void {
 }
 
 const runtimeFiles: readonly string[] =
-  "blocking client core dialer flows links requests served server states streams unfinished versions"
+  "blocking client core dialer flows links requests served server states streams thread unfinished versions"
     .split(" ")
     .map((name) => `call_${name}.py`);

@@ -14,7 +14,7 @@ types:
 
 messages:
   call:
-    CallError: { tag: 1, fields: { id: { type: u16, since: 2, default: 9 } } }
+    CallError: { tag: 1, fields: { codes: "list<u8, map<u8, string<u8>, bytes<u8>>>", id: { type: u16, since: 2, default: 9 } } }
     CallWithTimeout: { tag: 2, fields: { place: ipv4 } }
     DialCall: { tag: 3, fields: { kind2: Call } }
     CallHandlers: { tag: 4, fields: { flag: bool } }

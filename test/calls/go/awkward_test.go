@@ -12,9 +12,9 @@ import (
 // oddities implements the flows of awkward.yaml.
 type oddities struct{}
 
-func (oddities) Close2(context.Context, *awkward.CallError) iter.Seq2[awkward.CloseAnswer2, error] {
+func (oddities) Close2(_ context.Context, request *awkward.CallError) iter.Seq2[awkward.CloseAnswer2, error] {
 	return func(yield func(awkward.CloseAnswer2, error) bool) {
-		for code := uint8(7); yield(&awkward.CloseAnswer{Server: awkward.CallServer{State: awkward.CallClosed, Code: code}}, nil); code-- {
+		for code := request.Codes[0]["first"][0]; code >= 5 && yield(&awkward.CloseAnswer{Server: awkward.CallServer{State: awkward.CallClosed, Code: code}}, nil); code-- {
 		}
 	}
 }
@@ -54,7 +54,11 @@ func TestUnusualIDsAndMarks(t *testing.T) {
 	defer client.Close()
 
 	var codes []byte
-	for answer, err := range client.Close2(ctx, &awkward.CallError{}) {
+	first := []byte{7}
+	answers := client.Close2(ctx, &awkward.CallError{Codes: []map[string][]byte{{"first": first}}})
+	// The call has a deep copy of its request.
+	first[0] = 6
+	for answer, err := range answers {
 		closed := must(answer, err).(*awkward.CloseAnswer)
 		codes = append(codes, closed.Server.Code)
 		// An id that the program leaves out is counted, although the field has a default.

@@ -3,6 +3,7 @@ package calls
 import (
 	"context"
 	"errors"
+	"iter"
 	"runtime"
 	"strings"
 	"testing"
@@ -148,6 +149,60 @@ func TestUploadReturnsAfterItsIterator(t *testing.T) {
 	expectEqual(t, hasReturned, true)
 }
 
+func TestFailedUploadReturnsAfterItsIterator(t *testing.T) {
+	failing := &files{before: func(context.Context, string) error { return errors.New("on purpose") }}
+	client := start(t, failing, mixed.CallServerOptions{OnError: make(problems).add}, mixed.RequestClientOptions{})
+	hasReturned := false
+	_, err := client.Put(t.Context(), &mixed.Put{}, func(func(*mixed.Chunk, error) bool) {
+		time.Sleep(200 * time.Millisecond)
+		hasReturned = true
+	})
+	expectEqual(t, err != nil && hasReturned, true)
+}
+
+func TestStreamTakesItsRequestAtOnceAndIsReadOnce(t *testing.T) {
+	handlers := &files{}
+	client := start(t, handlers, mixed.CallServerOptions{}, mixed.RequestClientOptions{})
+	request := &mixed.Get{Name: "first"}
+	answers := client.Get(t.Context(), request)
+	request.Name = "second"
+	for _, err := range answers {
+		expectEqual(t, err, nil)
+	}
+	var last error
+	for _, last = range answers {
+	}
+	expectMisuse(t, last, "only once")
+	expectEqual(t, [2]int{handlers.timesHandled("first"), handlers.timesHandled("second")}, [2]int{1, 0})
+}
+
+// committing reports what each of two last answers has returned.
+type committing struct {
+	files
+	wasTaken chan bool
+}
+
+func (c *committing) Get(context.Context, *mixed.Get) iter.Seq2[mixed.GetAnswer, error] {
+	return func(yield func(mixed.GetAnswer, error) bool) {
+		c.wasTaken <- yield(&mixed.Piece{Done: true}, nil)
+		c.wasTaken <- yield(&mixed.Piece{Done: true}, nil)
+	}
+}
+
+func TestHandlerRunsOnAfterItsLastAnswer(t *testing.T) {
+	handlers, reported := &committing{wasTaken: make(chan bool, 2)}, make(problems, 1)
+	client := start(t, handlers, mixed.CallServerOptions{OnError: reported.add}, mixed.RequestClientOptions{})
+	for _, err := range client.Get(t.Context(), &mixed.Get{}) {
+		expectEqual(t, err, nil)
+	}
+	expectEqual(t, [2]bool{receive(t, handlers.wasTaken), receive(t, handlers.wasTaken)}, [2]bool{true, false})
+	expectEqual(t, receive(t, reported), mixed.CallPeerHandler)
+}
+
+type touchedByPointer struct{ mixed.RequestHandlers }
+
+func (*touchedByPointer) OnTouch(context.Context, *mixed.Touch) error { return nil }
+
 func TestMisuseIsRefused(t *testing.T) {
 	ctx := t.Context()
 	client := start(t, &files{}, mixed.CallServerOptions{}, mixed.RequestClientOptions{})
@@ -169,6 +224,7 @@ func TestMisuseIsRefused(t *testing.T) {
 		expectMisuse(t, errorOf(mixed.DialRequest(ctx, anyPort, options...)), words)
 	}
 	expectMisuse(t, errorOf(mixed.ListenRequest(anyPort, nil)), "are nil")
+	expectMisuse(t, errorOf(mixed.ListenRequest(anyPort, touchedByPointer{})), "handler of Touch: pass a pointer")
 	expectMisuse(t, errorOf(mixed.ListenRequest(anyPort, &files{}, mixed.CallServerOptions{CloseTimeout: -1})), "CloseTimeout is")
 	expectEqual(t, mixed.RequestPeerOf(ctx), nil)
 }

@@ -89,7 +89,7 @@ func (f *files) Get(ctx context.Context, request *mixed.Get) iter.Seq2[mixed.Get
 			return
 		}
 		count := piecesOf(request.Name)
-		for index := 0; yield(&mixed.Piece{Data: dataOf(request.Name, index), Done: index == count-1}, nil); index++ {
+		for index := 0; index < count && yield(&mixed.Piece{Data: dataOf(request.Name, index), Done: index == count-1}, nil); index++ {
 		}
 	}
 }

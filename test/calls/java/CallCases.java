@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import mixed.CallException;
 import mixed.CallException.Code;
@@ -27,6 +28,7 @@ import mixed.WireException;
 /** What is special to Java in a client and a server: blocking, futures, interrupts and callbacks. */
 final class CallCases {
   private static final MixedHandlers HANDLERS = new MixedHandlers();
+  private static final List<String> STARTED_AND_STOPPED = List.of("started", "interrupted");
 
   private interface Case {
     void run(RequestClient client) throws Exception;
@@ -40,6 +42,7 @@ final class CallCases {
         "cancelling a future cancels its call", () -> connected(CallCases::futures),
         "an interrupt cancels one call, and leaves the connection", () -> connected(CallCases::interrupts),
         "closing the answers cancels their call", () -> connected(CallCases::streams),
+        "dropped answers cancel their call", () -> connected(CallCases::dropped),
         "further requests come from an iterable", () -> connected(CallCases::uploads),
         "a callback can send and close, but not wait for an answer", CallCases::callbacks,
         "a waiting request is a copy", CallCases::copies,
@@ -88,6 +91,8 @@ final class CallCases {
     Checks.check(hanging.cancel(false) && hanging.isCancelled(), "the future is not cancelled");
     Checks.thrown(CancellationException.class, hanging::get);
     Checks.equal(HANDLERS.events.take(), "interrupted");
+    client.sizeAsync("hang").orTimeout(1, TimeUnit.SECONDS);
+    Checks.equal(List.of(HANDLERS.events.take(), HANDLERS.events.poll(10, TimeUnit.SECONDS)), STARTED_AND_STOPPED);
     Throwable cause = Checks.thrown(ExecutionException.class, () -> client.sizeAsync("fail").get()).getCause();
     Checks.equal(((CallException) cause).code(), Code.ERR_HANDLER_FAILED);
   }
@@ -122,7 +127,25 @@ final class CallCases {
     fails(each::hasNext, Code.ERR_ABORTED, Outcome.UNKNOWN);
   }
 
+  private static void dropped(RequestClient client) throws Exception {
+    Checks.equal(client.watch("a").iterator().next().name(), "a");
+    for (int tries = 0; tries < 200 && HANDLERS.events.size() < 2; tries++) {
+      System.gc();
+      Thread.sleep(50);
+    }
+    Checks.equal(List.copyOf(HANDLERS.events), STARTED_AND_STOPPED);
+  }
+
   private static void uploads(RequestClient client) throws Exception {
+    Checks.equal(sizeOf(client.size("1")), 1L);
+    List<String> steps = new ArrayList<>();
+    Iterable<Chunk> slow = () -> {
+      new CompletableFuture<>().completeOnTimeout(0, 1, TimeUnit.SECONDS).join();
+      steps.add("the iterator has returned");
+      return List.<Chunk>of().iterator();
+    };
+    fails(() -> client.withTimeout(Duration.ofMillis(300)).put("a", slow), Code.ERR_TIMEOUT, Outcome.UNKNOWN);
+    Checks.equal(steps, List.of("the iterator has returned"));
     Chunk part = Chunk.of(new byte[1000], false);
     Checks.equal(client.put("a", List.of(part, part, Chunk.of(new byte[1], true))).size(), 2001L);
     Checks.thrown(IllegalArgumentException.class, () -> client.put("a", List.of(part)));

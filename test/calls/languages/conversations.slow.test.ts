@@ -1,14 +1,16 @@
 /** All conversations, in each language as client and as server. */
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { newDirectory } from "../../support/directories.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 import { root } from "../../support/run-program.ts";
 import { environmentOf, isMissing, languages, schemaPath } from "./languages.ts";
 
 /** The counts show it if a conversation no longer finds a flow that suits it. */
 const runs = [
-  { schema: schemaPath("mixed.yaml"), link: "tcp", count: 65 },
-  { schema: schemaPath("mixed.yaml"), link: "zeromq", count: 54 },
+  { schema: schemaPath("mixed.yaml"), link: "tcp", count: 67 },
+  { schema: schemaPath("mixed.yaml"), link: "zeromq", count: 55 },
   { schema: schemaPath("shelf.yaml"), link: "tcp", count: 56 },
   { schema: schemaPath("shelf.yaml"), link: "zeromq", count: 44 },
   { schema: join(root, "examples/device/logger.yaml"), link: "tcp", count: 25 },
@@ -29,6 +31,14 @@ describe.for(languages)("%s", (language) => {
 
 describe("conform --calls", () => {
   const mixed = ["conform", "--schema", schemaPath("mixed.yaml")];
+
+  test("expects no ignorable field in a version that lacks it", { timeout: 120_000 }, async () => {
+    const schema = join(newDirectory(), "mixed.yaml");
+    const grown = "fields: { size: Count, spill: { type: u8?, since: 2, ignorable: true } }";
+    writeFileSync(schema, readFileSync(schemaPath("mixed.yaml"), "utf8").replace("fields: { size: Count }", grown));
+    const args = ["--schema", schema, "--language", "typescript", "--calls", "tcp", "--only", "*/older-*"];
+    expect((await runHawser(["conform", ...args])).printed).toContain("mixed: 2 passed, 0 failed");
+  });
 
   test.for([
     [[...mixed, "--language", "rust", "--calls", "tcp"], "rust has no calls"],

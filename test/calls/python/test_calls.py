@@ -6,6 +6,8 @@ import gc
 import os
 import random
 import socket
+import sqlite3
+import sys
 import tempfile
 import threading
 import unittest
@@ -32,6 +34,7 @@ class Files(RequestHandlers):
     def __init__(self):
         self.started = Counter()
         self.touched = []
+        self.completed = []
         self.running = 0
 
     @contextlib.contextmanager
@@ -58,6 +61,9 @@ class Files(RequestHandlers):
             for index in range(20):
                 await asyncio.sleep(0)
                 yield mixed.Piece(0, 0, f"{request.name}/{index}".encode(), index == 19)
+            self.completed.append(request.name)
+            if request.name == "twice":
+                yield mixed.Missing(0)
 
     async def copy(self, request, more, context):
         async for chunk in more:
@@ -123,6 +129,23 @@ class WithAsyncio(Served):
                 if answer.name == "after":
                     break
         self.assertEqual(seen, ["before", "push", "after"])
+
+    async def test_a_handler_runs_on_after_its_last_answer(self):
+        async with RequestClient(self.address) as client:
+            self.assertEqual(len([piece async for piece in client.get(name="twice")]), 20)
+        self.assertEqual((self.files.completed, self.errors), (["twice"], ["ERR_PEER_HANDLER"]))
+
+    async def test_closed_answers_do_not_look_complete(self):
+        async with RequestClient(self.address) as client:
+            for has_ended in (False, True):
+                pieces = client.get(name="1")
+                await anext(pieces)
+                if has_ended:
+                    await until(lambda: self.files.running == 0)
+                    await client.size(name="1")
+                await pieces.aclose()
+                with self.assertRaisesRegex(CallError, "ERR_ABORTED"):
+                    await anext(pieces)
 
     async def test_a_shared_answer_stays_as_it_is(self):
         async with RequestClient(self.address) as client:
@@ -276,6 +299,63 @@ class WithThreads(Served):
         self.assertEqual(await asyncio.to_thread(run), ["before", "after"])
         self.assertEqual((list(self.files.started), self.files.touched), (["1", "2"], ["pushed"]))
         self.assertRegex(refusals[0], "cannot wait for its own client")
+
+    async def test_an_upload_runs_its_iterator_in_the_callers_thread(self):
+        def run():
+            with (
+                contextlib.closing(sqlite3.connect(":memory:")) as database,
+                BlockingRequestClient(self.address) as client,
+            ):
+                rows = database.execute("values (x'01', 0), (x'0203', 1)")
+                return client.put((mixed.Chunk(0, 0, *row) for row in rows), name="1").size
+
+        self.assertEqual(await asyncio.to_thread(run), 3)
+
+    async def test_closed_answers_do_not_look_complete(self):
+        def run():
+            with BlockingRequestClient(self.address) as client:
+                with client.get(name="1") as pieces:
+                    next(pieces)
+                list(pieces)
+
+        with self.assertRaisesRegex(CallError, "ERR_ABORTED"):
+            await asyncio.to_thread(run)
+
+    async def test_a_dropped_client_closes_after_its_stream(self):
+        def run():
+            pieces = BlockingRequestClient(self.address).get(name="1")
+            gc.collect()
+            return len(list(pieces))
+
+        self.assertEqual(await asyncio.to_thread(run), 20)
+        await until(lambda: not any(thread.name.startswith("hawser") for thread in threading.enumerate()))
+
+    async def test_a_fork_an_exit_in_a_callback_and_a_forgotten_close(self):
+        program = f"""
+import os, sys, mixed
+from mixed.calls import BlockingRequestClient, CallError
+client = BlockingRequestClient("{self.address}")
+if os.fork() == 0:
+    try:
+        client.size(name="1")
+    except RuntimeError as error:
+        sys.exit(print(error))
+os.wait()
+exiting = BlockingRequestClient("{self.address}", on_message=sys.exit)
+for _ in range(2):
+    try:
+        list(exiting.watch(name="2"))
+    except CallError as error:
+        print(error.code)
+client.send(mixed.Touch(0, "last"))
+client.send(mixed.Log(0))
+"""
+        pipes = {"stdout": asyncio.subprocess.PIPE, "stderr": asyncio.subprocess.PIPE}
+        child = await asyncio.create_subprocess_exec(sys.executable, "-BW", "ignore", "-c", program, **pipes)
+        output, errors = await asyncio.wait_for(child.communicate(), 60)
+        self.assertRegex(output.decode(), r"^the client belongs to the parent .*\nERR_CLOSED\nERR_CLOSED\n$")
+        self.assertIn("may not have been handled", errors.decode())
+        self.assertEqual(self.files.touched, ["last"])
 
     async def test_no_server_is_a_typed_error(self):
         with socket.socket() as unused:

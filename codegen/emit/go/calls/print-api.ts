@@ -21,9 +21,10 @@ export function writeClient(writer: GoWriter, names: CallNames, family: FamilyNa
     const { flow, method, ask, answer, more } = one;
     const isStream = flow.partial.length > 0;
     const result = isStream
-      ? "yields its answers. Each loop over them makes the call, and leaving the loop cancels it. An error is the last item"
+      ? "yields its answers. The one loop over them makes the call, and leaving it cancels the call. An error is the last item"
       : "returns its answer";
-    const further = more && "Another goroutine iterates over more, until the request that ends the requests.";
+    const waits = isStream ? "" : " The call returns only after that iterator has.";
+    const further = more && `Another goroutine iterates over more, until the request that ends the requests.${waits}`;
     writer.begin(`${method} sends [${ask}], and ${result}.`, further, flow.doc);
     const rest = `${quoted(flow.name)}, request, ${more === undefined ? "nil" : "callUntyped(more)"}`;
     writer.returning(

@@ -2,10 +2,9 @@ import { runtimeSource } from "../../runtime-source.ts";
 
 /** The files of the runtime, without `call_` and `.go`. A package gets those of the links that it can use. */
 export const callRuntimeFiles: Readonly<Record<"core" | "stream" | "zeromq", readonly string[]>> = {
-  core: `alarms errors link monitor options table client client_connection client_methods client_queue client_receive
-    client_send client_states client_versions server server_peer session session_end session_handlers session_uploads`.split(
-    /\s+/,
-  ),
+  core: `alarms clone errors link monitor options table client client_connection client_methods client_queue
+    client_receive client_send client_states client_versions server server_peer session session_end session_handlers
+    session_uploads`.split(/\s+/),
   stream: ["network", "stream", "unfinished"],
   zeromq: ["dealer", "router", "socket"],
 };

@@ -5,35 +5,57 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"reflect"
 	"slices"
+	"sync/atomic"
 	"time"
 )
 
 // callOnce makes a call that has one answer. It and the next two functions are behind the generated methods.
 func callOnce[Answer any](ctx context.Context, h callHandle, flow string, request any, more iter.Seq2[any, error]) (Answer, error) {
 	var none Answer
-	call, err := h.startCall(ctx, flow, request, more)
+	call, err := h.newCall(ctx, flow, request, more)
+	if err == nil {
+		err = h.start(ctx, call)
+	}
 	if err != nil {
 		return none, err
 	}
-	if err := h.client.await(ctx, call); err != nil {
+	err = h.client.await(ctx, call)
+	// As with a loop of its own, the caller can then use whatever its iterator uses.
+	if call.uploadDone != nil {
+		<-call.uploadDone
+	}
+	if err != nil {
 		return none, err
 	}
 	answer := call.answer.(Answer)
 	if more == nil {
 		call.free()
-	} else {
-		call.awaitUpload(ctx)
 	}
 	return answer, nil
 }
 
 // callSeveral returns the answers of a call that begins with the loop over them.
 func callSeveral[Answer any](ctx context.Context, h callHandle, flow string, request any, more iter.Seq2[any, error]) iter.Seq2[Answer, error] {
+	c := h.client
+	call, invalid := h.newCall(ctx, flow, request, more)
+	if invalid == nil {
+		invalid = c.checkRequest(call)
+	}
+	if invalid == nil {
+		// The program may reuse its request before the loop begins.
+		call.message = callClone(reflect.ValueOf(request)).Interface()
+	}
+	var isUsed atomic.Bool
 	return func(yield func(Answer, error) bool) {
 		var none Answer
-		c := h.client
-		call, err := h.startCall(ctx, flow, request, more)
+		err := invalid
+		if isUsed.Swap(true) {
+			err = fmt.Errorf("the answers of %s can be read only once", flow)
+		} else if err == nil {
+			err = h.start(ctx, call)
+		}
 		if err != nil {
 			yield(none, err)
 			return
@@ -67,6 +89,9 @@ func (h callHandle) send(ctx context.Context, message any) error {
 		return errors.New("the message of Send is nil")
 	}
 	call := callNewProgress(nil, table.oneWay[index].part, message)
+	if err := h.client.takeGivenID(call); err != nil {
+		return err
+	}
 	if err := h.start(ctx, call); err != nil {
 		return err
 	}
@@ -83,7 +108,7 @@ func callUntyped[Message any](more iter.Seq2[Message, error]) iter.Seq2[any, err
 	}
 }
 
-func (h callHandle) startCall(ctx context.Context, name string, request any, more iter.Seq2[any, error]) (*callProgress, error) {
+func (h callHandle) newCall(ctx context.Context, name string, request any, more iter.Seq2[any, error]) (*callProgress, error) {
 	c := h.client
 	flow := c.flows[name]
 	switch {
@@ -99,7 +124,7 @@ func (h callHandle) startCall(ctx context.Context, name string, request any, mor
 	}
 	call := callNewProgress(flow, flow.ask, request)
 	call.more = more
-	return call, h.start(ctx, call)
+	return call, c.takeGivenID(call)
 }
 
 func (h callHandle) start(ctx context.Context, call *callProgress) error {
@@ -108,9 +133,6 @@ func (h callHandle) start(ctx context.Context, call *callProgress) error {
 		return callFailureOf(ctx).notSent(call.ask.name)
 	}
 	if err := c.chooseTimeout(ctx, call); err != nil {
-		return err
-	}
-	if err := c.takeGivenID(call); err != nil {
 		return err
 	}
 	call.boundTo = h.connection

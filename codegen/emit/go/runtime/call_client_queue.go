@@ -30,9 +30,7 @@ func (c *callClient) admit(call *callProgress) {
 		return
 	}
 	// An invalid request fails now, and not only if it gets its turn.
-	buffer := callNewBuffer()
-	defer buffer.free()
-	if _, err := call.ask.frame(buffer, call.message, c.trialStamp(call)); err != nil {
+	if err := c.checkRequest(call); err != nil {
 		c.finish(call, nil, err)
 		c.sendWaiting()
 	}

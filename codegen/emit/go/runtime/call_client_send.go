@@ -65,20 +65,22 @@ func (n *callConnection) requestFrame(buffer *callBuffer, call *callProgress, id
 	if err == nil {
 		return frame, nil
 	}
-	trial := n.client.trialStamp(call)
-	if _, invalid := call.ask.frame(buffer, call.message, trial); invalid != nil {
+	if invalid := n.client.checkRequest(call); invalid != nil {
 		return nil, invalid
 	}
 	return nil, unsupported(fmt.Sprintf("version %d cannot express it", n.version), err)
 }
 
-// trialStamp is for finding out whether a request is valid at all.
-func (c *callClient) trialStamp(call *callProgress) callStamp {
+// checkRequest finds out whether a request is valid at all.
+func (c *callClient) checkRequest(call *callProgress) error {
 	stamp := callStamp{version: c.newestOf(call.flow), id: call.id}
 	if call.needsID {
 		stamp.id = call.flow.ids.idOf(call.flow.ids.min)
 	}
-	return stamp
+	buffer := callNewBuffer()
+	defer buffer.free()
+	_, err := call.ask.frame(buffer, call.message, stamp)
+	return err
 }
 
 // writeOwn sends a message of the runtime, even if the link is full. There is at most one for each call in flight.
@@ -145,8 +147,8 @@ func (n *callConnection) sendMore(call *callProgress, message any, position uint
 	return !isLast, nil
 }
 
-// awaitUpload lets the program's iterator return before a successful call does, so that the caller can read what the
-// iterator has changed. After an early answer it may be blocked, so the call does not wait then.
+// awaitUpload lets the program's iterator return before a loop over all answers ends. After an early last answer it may
+// wait for the body of that loop, so the call does not wait then.
 func (p *callProgress) awaitUpload(ctx context.Context) {
 	if p.hasEndedRequests {
 		select {

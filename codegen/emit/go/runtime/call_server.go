@@ -3,7 +3,9 @@ package runtime
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"sync"
 	"time"
@@ -75,7 +77,11 @@ func callNewServer(table *callTable, handlers any, options []CallServerOptions) 
 		}
 	}
 	for _, message := range table.oneWay {
-		s.oneWay[message.part.name] = message.handlerIn(handlers)
+		name := message.part.name
+		s.oneWay[name] = message.handlerIn(handlers)
+		if s.oneWay[name] == nil && message.handlerIn(reflect.New(reflect.TypeOf(handlers)).Interface()) != nil {
+			return nil, fmt.Errorf("only *%T has the handler of %s: pass a pointer", handlers, name)
+		}
 	}
 	return s, nil
 }

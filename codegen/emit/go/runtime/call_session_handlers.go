@@ -133,22 +133,31 @@ func callSendAll[Answer any](r *callRequest, answers iter.Seq2[Answer, error]) e
 	}
 	buffer := callNewBuffer()
 	defer buffer.free()
+	s, hasSentLast := r.peer.session, false
 	for answer, err := range answers {
 		if err != nil {
 			return err
 		}
-		if wantsMore, err := r.peer.session.sendAnswer(buffer, r, answer); !wantsMore {
+		if hasSentLast {
+			return errors.New("it has given an answer after the one that ends the call")
+		}
+		frame, isLast, err := s.answerFrame(buffer, r, answer)
+		if err != nil {
 			return err
 		}
+		if goesOn, err := s.sendAnswer(r, frame, isLast); !goesOn {
+			return err
+		}
+		hasSentLast = isLast
+	}
+	if hasSentLast {
+		return nil
 	}
 	return callErrNoLastAnswer
 }
 
-func (s *callSession) sendAnswer(buffer *callBuffer, r *callRequest, answer any) (wantsMore bool, _ error) {
-	frame, isLast, err := s.answerFrame(buffer, r, answer)
-	if err != nil {
-		return false, err
-	}
+// sendAnswer lets a handler go on after its last answer too. One that is told to stop would roll its work back.
+func (s *callSession) sendAnswer(r *callRequest, frame []byte, isLast bool) (goesOn bool, _ error) {
 	s.Lock()
 	defer s.Unlock()
 	if r.isOver {
@@ -159,8 +168,9 @@ func (s *callSession) sendAnswer(buffer *callBuffer, r *callRequest, answer any)
 	}
 	if isLast {
 		s.setOver(r, nil)
+		s.startClock(r)
 		s.advance()
-		return false, nil
+		return true, nil
 	}
 	for r.isSending = true; !r.isOver && s.link.isFull(); {
 		s.alarms.clear(&r.alarm)

@@ -191,9 +191,11 @@ class Answers[Answer]:
         return answer
 
     async def aclose(self) -> None:
+        """A loop that goes on fails, because it would take the missing answers for the end."""
         self._core.abort(self._call)
-        self._call.unread.clear()
-        self._call.failure = None
+        if self._call.unread:
+            self._call.unread.clear()
+            self._call.failure = closed_early()
 
     async def __aenter__(self) -> Self:
         return self
@@ -213,6 +215,10 @@ class Answers[Answer]:
         while self._call.unread:
             answers.append(await anext(self))
         return answers
+
+
+def closed_early() -> CallError:
+    return CallError("ERR_ABORTED", "unknown", "the answers were closed before all of them were read")
 
 
 def _obstacle_to_dealer(flow: Flow, is_quiet: bool) -> str | None:

@@ -355,10 +355,15 @@ class Served:
     async def _answer_all(self, request: Request, flow: Flow, generator: Any) -> None:
         async with contextlib.aclosing(generator):
             async for answer in generator:
+                if request.verdict is not None:
+                    return
+                if request.is_over:
+                    raise TypeError("it has yielded an answer after the one that ends its flow")
                 self._answer(request, flow, answer)
                 if request.is_over:
+                    # It runs to its end, because closing it would roll back a transaction around its last answer.
                     self._start_clock(request)
-                    return
+                    continue
                 if not self._link.can_write:
                     # The time limit is for the handler, and not for a peer that reads slowly.
                     request.due_at = math.inf

@@ -411,7 +411,7 @@ class _EndFinder:
         try:
             next(self._walk)
             return None
-        except (StopIteration, _FrameEnds):
+        except StopIteration, _FrameEnds:
             self.needed = self.size or 0
         return self.size if len(self._data) >= self.needed else None
 

@@ -61,6 +61,7 @@ class Null(Enum):
 
     NULL = "null"
 
+
 NULL = Null.NULL
 """A value that is there and null, where ``None`` says that there is none."""
 
@@ -319,7 +320,7 @@ def member[Member: IntEnum](
     """The value of an enum that a number stands for. ``known`` has the values of the version."""
     try:
         return known[operator.index(value)]
-    except (KeyError, TypeError):
+    except KeyError, TypeError:
         pass
     if isinstance(value, kind):
         raise not_in_version(path, offset, value.name, version)
@@ -370,7 +371,7 @@ def real(value: Any, path: str, offset: int) -> float:
             number = float(plain)
             if number == plain or (number != number and plain != plain):
                 return number
-    except (ArithmeticError, TypeError, ValueError):
+    except ArithmeticError, TypeError, ValueError:
         pass
     raise invalid_value(path, offset, value, "a number that a float holds exactly")
 
@@ -382,7 +383,7 @@ def octets(value: Any, path: str, offset: int) -> bytes:
             is_bytes = view.ndim > 0 and view.itemsize == 1
             if is_bytes or (isinstance(value, memoryview) and view.format != "O"):
                 return view.tobytes()
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         pass
     raise invalid_value(path, offset, value, "bytes")
 
@@ -392,7 +393,7 @@ def elements(value: Any, path: str, offset: int) -> list[Any]:
     if isinstance(value, Collection) and not isinstance(value, str | Mapping | set | frozenset):
         try:
             return list(value)
-        except (NotImplementedError, TypeError):
+        except NotImplementedError, TypeError:
             pass
     raise invalid_value(path, offset, value, "a list")
 
@@ -456,6 +457,7 @@ def _escapes(found: re.Match[str]) -> str:
 
 def _escaped_byte(found: re.Match[bytes]) -> bytes:
     return bytes((ord(found[0].decode()) - 0x10FE00,))
+
 
 _UNREADABLE = re.compile("[\udc80-\udcff\U0010fe80-\U0010feff]+")
 _ESCAPE = re.compile(b"\xf4\x8f[\xba\xbb][\x80-\xbf]")
@@ -530,6 +532,7 @@ def uuid_bytes(value: object, path: str, offset: int) -> bytes:
 def uuid_text(data: bytes) -> str:
     digits = data.hex()
     return f"{digits[:8]}-{digits[8:12]}-{digits[12:16]}-{digits[16:20]}-{digits[20:]}"
+
 
 _UUID = re.compile("[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}")
 

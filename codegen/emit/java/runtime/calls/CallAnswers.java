@@ -1,5 +1,7 @@
 package runtime;
 
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Spliterator;
@@ -16,6 +18,8 @@ import java.util.stream.StreamSupport;
  * @param <T> the answers of the flow
  */
 public final class CallAnswers<T> implements Iterable<T>, AutoCloseable {
+  private static final Cleaner CLEANER = Cleaner.create();
+
   private final CallClientCore core;
   private final CallProgress call;
   private final Class<T> type;
@@ -25,6 +29,8 @@ public final class CallAnswers<T> implements Iterable<T>, AutoCloseable {
     this.core = core;
     this.call = call;
     this.type = type;
+    // A loop that was left without a close would keep its place and its handler for ever.
+    CLEANER.register(this, () -> core.abort(call, "its answers were dropped"));
   }
 
   /** Returns the only iterator. Interrupting a thread that waits in it cancels the call. */
@@ -38,8 +44,12 @@ public final class CallAnswers<T> implements Iterable<T>, AutoCloseable {
 
       @Override
       public boolean hasNext() {
-        next = next == null ? take() : next;
-        return next != null;
+        try {
+          next = next == null ? take() : next;
+          return next != null;
+        } finally {
+          Reference.reachabilityFence(CallAnswers.this);
+        }
       }
 
       @Override

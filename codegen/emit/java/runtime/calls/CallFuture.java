@@ -21,12 +21,12 @@ final class CallFuture<T> extends CompletableFuture<T> implements Runnable {
   @Override
   public void run() {
     if (call.error == null) {
-      complete(type.cast(call.answer));
+      super.complete(type.cast(call.answer));
     } else if (isCancelling && call.error instanceof CallException own && own.code() == Code.ERR_ABORTED) {
       // The cause tells whether the request had left.
-      completeExceptionally(new CancellationException(own.getMessage()).initCause(own));
+      super.completeExceptionally(new CancellationException(own.getMessage()).initCause(own));
     } else {
-      completeExceptionally(call.error);
+      super.completeExceptionally(call.error);
     }
   }
 
@@ -36,6 +36,23 @@ final class CallFuture<T> extends CompletableFuture<T> implements Runnable {
     core.abort(call, "it was cancelled");
     run();
     return isCancelled();
+  }
+
+  /** The call would keep its place after {@code completeOnTimeout}. */
+  @Override
+  public boolean complete(T value) {
+    return super.complete(value) && abortUnawaited();
+  }
+
+  /** The call would keep its place after {@code orTimeout}. */
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    return super.completeExceptionally(failure) && abortUnawaited();
+  }
+
+  private boolean abortUnawaited() {
+    core.abort(call, "the program has completed its future");
+    return true;
   }
 
   /** Waits for the answer. An interrupt cancels the call, and stays set. */
@@ -51,6 +68,10 @@ final class CallFuture<T> extends CompletableFuture<T> implements Runnable {
       throw call.thrown();
     } catch (ExecutionException _) {
       throw call.thrown();
+    } finally {
+      if (call.upload != null) {
+        call.upload.awaitEnd();
+      }
     }
   }
 }

@@ -24,6 +24,21 @@ final class CallUpload {
     thread.interrupt();
   }
 
+  /** Waits until the program's iterator is no longer in use. An interrupt stays set. */
+  void awaitEnd() {
+    boolean isInterrupted = false;
+    while (thread.isAlive()) {
+      try {
+        thread.join();
+      } catch (InterruptedException _) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   private void sendAll() {
     try {
       for (Object request : source) {
