@@ -42,7 +42,8 @@ export const packageLanguages: Readonly<Record<PackageLanguageName, PackageLangu
   },
   go: {
     extension: "go",
-    files: /^[a-z0-9]+\/(?:messages|codec(?:_\w+)?|calls(?:_table|_zeromq)?|service|wire(?:_\w+)?|pattern|functions)\.go$/,
+    files:
+      /^[a-z0-9]+\/(?:messages|codec(?:_\w+)?|calls(?:_table|_zeromq)?|service|wire(?:_\w+)?|pattern|functions)\.go$/,
     packageName: go.packageName,
     valueNames: (name) => [go.customType(name), ...["read", "append"].map((verb) => verb + pascalCase(name))],
     checksumName: go.checksumName,

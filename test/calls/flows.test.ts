@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { callableFlows } from "../../codegen/plan/callable-flows.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
+import { callableFlows } from "../../codegen/plan/callable-flows.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 
 function flowsOf(flows: string, id = "type: u8, example: 1") {

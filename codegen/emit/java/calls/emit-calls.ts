@@ -34,6 +34,6 @@ export function callRuntime(names: CallNames): ReadonlyMap<string, string> {
 
 /** The runtime takes these from `java.lang`, and a schema may have types of the same names. An import comes first. */
 const languageClasses =
-  "AutoCloseable Class Error Exception FunctionalInterface InterruptedException Iterable Runnable ScopedValue Thread Throwable Void".split(
+  "AutoCloseable Class Error Exception FunctionalInterface InterruptedException Iterable Runnable Runtime ScopedValue Thread Throwable Void".split(
     " ",
   );
