@@ -11,7 +11,7 @@ import { environmentOf, isMissing, languages, schemaPath } from "./languages.ts"
 const runs = [
   { schema: schemaPath("mixed.yaml"), link: "tcp", count: 67 },
   { schema: schemaPath("mixed.yaml"), link: "zeromq", count: 55 },
-  { schema: schemaPath("shelf.yaml"), link: "tcp", count: 56 },
+  { schema: schemaPath("shelf.yaml"), link: "tcp", count: 57 },
   { schema: schemaPath("shelf.yaml"), link: "zeromq", count: 44 },
   { schema: join(root, "examples/device/logger.yaml"), link: "tcp", count: 25 },
 ].map((run) => ({ ...run, name: run.schema.slice(root.length) }));
