@@ -28,7 +28,6 @@ import mixed.WireException;
 /** What is special to Java in a client and a server: blocking, futures, interrupts and callbacks. */
 final class CallCases {
   private static final MixedHandlers HANDLERS = new MixedHandlers();
-  private static final List<String> STARTED_AND_STOPPED = List.of("started", "interrupted");
 
   private interface Case {
     void run(RequestClient client) throws Exception;
@@ -91,8 +90,11 @@ final class CallCases {
     Checks.check(hanging.cancel(false) && hanging.isCancelled(), "the future is not cancelled");
     Checks.thrown(CancellationException.class, hanging::get);
     Checks.equal(HANDLERS.events.take(), "interrupted");
-    client.sizeAsync("hang").orTimeout(1, TimeUnit.SECONDS);
-    Checks.equal(List.of(HANDLERS.events.take(), HANDLERS.events.poll(10, TimeUnit.SECONDS)), STARTED_AND_STOPPED);
+    CompletableFuture<SizeAnswer> limited = client.sizeAsync("hang");
+    Checks.equal(HANDLERS.events.take(), "started");
+    limited.orTimeout(1, TimeUnit.MILLISECONDS);
+    // The client's own timeout would interrupt the handler too, but later.
+    Checks.equal(HANDLERS.events.poll(10, TimeUnit.SECONDS), "interrupted");
     Throwable cause = Checks.thrown(ExecutionException.class, () -> client.sizeAsync("fail").get()).getCause();
     Checks.equal(((CallException) cause).code(), Code.ERR_HANDLER_FAILED);
   }
@@ -133,7 +135,7 @@ final class CallCases {
       System.gc();
       Thread.sleep(50);
     }
-    Checks.equal(List.copyOf(HANDLERS.events), STARTED_AND_STOPPED);
+    Checks.equal(List.copyOf(HANDLERS.events), List.of("started", "interrupted"));
   }
 
   private static void uploads(RequestClient client) throws Exception {

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
+import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -76,6 +77,15 @@ final class SocketCases {
         var older = (SSLSocket) tls.getSocketFactory().createSocket(own.getInetAddress(), own.getLocalPort())) {
       older.setEnabledProtocols(new String[] {"TLSv1.2"});
       Checks.thrown(IOException.class, older::startHandshake);
+    }
+    // The server of this protocol accepts TLS 1.2.
+    try (var server = RequestServer.serve(
+        "tcp://127.0.0.1:0", new MixedHandlers(), options -> options.tls(tls).onError((_, _) -> {}))) {
+      int port = URI.create(server.address()).getPort();
+      var older = (SSLSocket) tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
+      older.setEnabledProtocols(new String[] {"TLSv1.2"});
+      var refusal = Checks.thrown(shelf.CallException.class, () -> ClientClient.connect(() -> CallSocket.of(older)));
+      Checks.check(refusal.getCause().getMessage().contains("needs TLS 1.3"), refusal.getCause().toString());
     }
   }
 

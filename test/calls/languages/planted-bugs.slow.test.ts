@@ -32,7 +32,7 @@ const bugs: Readonly<Record<string, Readonly<Record<CallLanguage, Edit>>>> = {
       "encode(answer, request.version)))\n        request.answer_count",
       "encode(answer, 2)))\n        request.answer_count",
     ],
-    go: ["callStamp{r.version, r.id,", "callStamp{2, r.id,"],
+    go: ["callAssigned{r.version, r.id,", "callAssigned{2, r.id,"],
     java: ["flow.withId(counted, id), version())", "flow.withId(counted, id), 2)"],
   },
   // The handler of an upload outlives its client.

@@ -48,6 +48,8 @@ class Files(RequestHandlers):
 
     async def size(self, request, context):
         with self.counted(request.name):
+            if request.name == "base":
+                raise BaseException("on purpose")
             if request.note:
                 await asyncio.sleep(float(request.note))
             return mixed.Sized(0, int(request.name))
@@ -146,6 +148,11 @@ class WithAsyncio(Served):
                 await pieces.aclose()
                 with self.assertRaisesRegex(CallError, "ERR_ABORTED"):
                     await anext(pieces)
+
+    async def test_a_base_exception_fails_its_call(self):
+        async with RequestClient(self.address) as client:
+            with self.assertRaisesRegex(CallError, "ERR_HANDLER_FAILED"):
+                await client.size(name="base")
 
     async def test_a_shared_answer_stays_as_it_is(self):
         async with RequestClient(self.address) as client:

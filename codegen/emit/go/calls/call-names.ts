@@ -142,7 +142,7 @@ function wantedNames(family: string) {
 /** A name of the package, or a constant in a group. */
 const declaration = /^(?:(?:func|type|var|const) |\t(?=\w+ +\w+ = ))(\w+)/gm;
 
-/** Those of every client, and those for which `go vet` demands the signature of a standard interface. */
+/** A flow cannot take these names, because every client has the method, or `go vet` demands a standard signature. */
 const takenMethods =
   `Close Done Send GobDecode GobEncode MarshalJSON MarshalXML ReadByte ReadRune UnmarshalJSON UnmarshalXML
   UnreadByte UnreadRune WriteByte`.split(/\s+/);

@@ -53,28 +53,31 @@ export class FieldAccess {
   }
 }
 
-/** The field's value as a `callID`, and the reverse for the variable `stamp`. */
+/** The field's value as a `callID`, and the reverse for the variable `assigned`. */
 export function idConversion(types: GoTypes, { value, shape }: FieldAccess): { toId: string; fromId: string } {
   const { kind } = types.shapes.resolved(shape);
   switch (kind) {
     case "integer":
     case "enum":
-      return { toId: `callID{number: uint64(${value})}`, fromId: "stamp.id.number" };
+      return { toId: `callID{number: uint64(${value})}`, fromId: "assigned.id.number" };
     case "float":
       return {
         toId: `callID{number: ${std.math}.Float64bits(float64(${value}))}`,
-        fromId: `${std.math}.Float64frombits(stamp.id.number)`,
+        fromId: `${std.math}.Float64frombits(assigned.id.number)`,
       };
     case "bool":
-      return { toId: `callID{text: ${std.strconv}.FormatBool(${value})}`, fromId: 'stamp.id.text == "true"' };
+      return { toId: `callID{text: ${std.strconv}.FormatBool(${value})}`, fromId: 'assigned.id.text == "true"' };
     case "text":
     case "bytes":
-      return { toId: `callID{text: string(${value})}`, fromId: "stamp.id.text" };
+      return { toId: `callID{text: string(${value})}`, fromId: "assigned.id.text" };
     case "uuid":
-      return { toId: `callID{text: string(new(${value})[:])}`, fromId: "[]byte(stamp.id.text)" };
+      return { toId: `callID{text: string(new(${value})[:])}`, fromId: "[]byte(assigned.id.text)" };
     case "ipv4":
     case "ipv6":
-      return { toId: `callID{text: ${receiver(value)}.String()}`, fromId: `${std.netip}.MustParseAddr(stamp.id.text)` };
+      return {
+        toId: `callID{text: ${receiver(value)}.String()}`,
+        fromId: `${std.netip}.MustParseAddr(assigned.id.text)`,
+      };
     default:
       throw new Unsupported(`calls in Go cannot compare ids that are a ${kind}: match on a number, a text or bytes`);
   }

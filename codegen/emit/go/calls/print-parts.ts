@@ -86,16 +86,16 @@ export class PartPrinter {
 
   #writeEncoder(writer: GoWriter, { family, match, keepsId, counter }: Role, record: RecordDeclaration): void {
     const { types, model } = this.#names;
-    writer.block("part.encode = func(dst []byte, message any, stamp callStamp) ([]byte, error)", () => {
+    writer.block("part.encode = func(dst []byte, message any, assigned callAssigned) ([]byte, error)", () => {
       writer.line(`m := *message.(*${types.text(record)})`);
       if (match !== undefined && !keepsId) {
         const field = new FieldAccess(types, record, match);
         const setId = () => writer.line(field.assignment(idConversion(types, field).fromId));
         if (field.nullable === undefined) setId();
-        else writer.either("stamp.id.isNull", () => writer.line(field.nullAssignment), setId);
+        else writer.either("assigned.id.isNull", () => writer.line(field.nullAssignment), setId);
       }
-      if (counter !== undefined) writer.line(new FieldAccess(types, record, counter).assignment("stamp.count"));
-      const version = isVersioned(model) ? ", ProtocolVersion(stamp.version)" : "";
+      if (counter !== undefined) writer.line(new FieldAccess(types, record, counter).assignment("assigned.count"));
+      const version = isVersioned(model) ? ", ProtocolVersion(assigned.version)" : "";
       writer.line(`return Append${this.#names.family(family)}(dst, &m${version})`);
     });
   }

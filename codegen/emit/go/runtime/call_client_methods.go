@@ -208,7 +208,7 @@ func (c *callClient) takeGivenID(call *callProgress) error {
 	// The answer has the decoder's form of the id, which differs if a scale rounds it or a text loses its padding.
 	buffer := callNewBuffer()
 	defer buffer.free()
-	frame, err := call.ask.frame(buffer, call.message, callStamp{version: c.newestOf(flow), id: call.id})
+	frame, err := call.ask.frame(buffer, call.message, callAssigned{version: c.newestOf(flow), id: call.id})
 	if err != nil {
 		return err
 	}

@@ -61,7 +61,7 @@ func (n *callConnection) requestFrame(buffer *callBuffer, call *callProgress, id
 	if call.flow != nil && !slices.Contains(call.flow.versions, n.version) {
 		return nil, unsupported(fmt.Sprintf("version %d has no flow %s", n.version, call.flow.name), nil)
 	}
-	frame, err := call.ask.frame(buffer, call.message, callStamp{version: n.version, id: id})
+	frame, err := call.ask.frame(buffer, call.message, callAssigned{version: n.version, id: id})
 	if err == nil {
 		return frame, nil
 	}
@@ -73,19 +73,19 @@ func (n *callConnection) requestFrame(buffer *callBuffer, call *callProgress, id
 
 // checkRequest finds out whether a request is valid at all.
 func (c *callClient) checkRequest(call *callProgress) error {
-	stamp := callStamp{version: c.newestOf(call.flow), id: call.id}
+	assigned := callAssigned{version: c.newestOf(call.flow), id: call.id}
 	if call.needsID {
-		stamp.id = call.flow.ids.idOf(call.flow.ids.min)
+		assigned.id = call.flow.ids.idOf(call.flow.ids.min)
 	}
 	buffer := callNewBuffer()
 	defer buffer.free()
-	_, err := call.ask.frame(buffer, call.message, stamp)
+	_, err := call.ask.frame(buffer, call.message, assigned)
 	return err
 }
 
 // writeOwn sends a message of the runtime, even if the link is full. There is at most one for each call in flight.
-func (n *callConnection) writeOwn(part *callPart, stamp callStamp) {
-	if err := callWriteOwn(n.link, part, stamp); err != nil {
+func (n *callConnection) writeOwn(part *callPart, assigned callAssigned) {
+	if err := callWriteOwn(n.link, part, assigned); err != nil {
 		n.client.report(callProblem(CallPeerMessage, err, "%s cannot be sent", part.name))
 	}
 }
@@ -126,7 +126,7 @@ func (n *callConnection) sendMore(call *callProgress, message any, position uint
 	}
 	buffer := callNewBuffer()
 	defer buffer.free()
-	frame, err := part.frame(buffer, message, callStamp{call.version, call.id, call.flow.counter.at(position)})
+	frame, err := part.frame(buffer, message, callAssigned{call.version, call.id, call.flow.counter.at(position)})
 	if err != nil {
 		return false, err
 	}

@@ -35,12 +35,12 @@ type callProgress struct {
 
 	needsID, isQuiet, isUrgent, isRepeated bool
 
-	// These say where it waits.
+	// A waiting call knows its queue and its place, so that it can leave without a search.
 	queue *list.List
 	place *list.Element
 	aside callAside
 
-	// These are set when it is sent.
+	// The connection sets these fields when it sends the call.
 	id               callID
 	counted          uint64 // the number in an id that the client has chosen
 	version, bytes   int
@@ -157,7 +157,7 @@ func (c *callClient) abandon(call *callProgress, err error) {
 	n.countUnread(call, -call.unreadBytes)
 	switch {
 	case flow.cancel.isIn(call.version):
-		n.writeOwn(flow.cancel.ask, callStamp{version: call.version, id: call.id})
+		n.writeOwn(flow.cancel.ask, callAssigned{version: call.version, id: call.id})
 	case flow.isInOrder() && flow.more != nil && !call.hasEndedRequests && c.end == nil:
 		// The server would wait for the rest, and could answer no later call before that.
 		const cure = "always end them, if need be with a message that gives up"

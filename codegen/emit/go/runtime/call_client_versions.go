@@ -51,7 +51,7 @@ func (n *callConnection) askForVersions() {
 func (n *callConnection) writeQuestion(version int) {
 	negotiation := n.client.table.negotiation
 	n.startedBeforeQuestion = n.client.started
-	n.writeOwn(negotiation.ask, callStamp{version: version, id: negotiation.id})
+	n.writeOwn(negotiation.ask, callAssigned{version: version, id: negotiation.id})
 }
 
 // repeatQuestion asks again while calls wait, because libzmq may lose the question.

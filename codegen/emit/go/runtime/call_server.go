@@ -19,7 +19,7 @@ type CallServer struct {
 	address  string
 	isRouter bool
 
-	// These three are by the names of requests.
+	// The keys of these maps are the names of requests.
 	flows     map[string][]*callFlow
 	followUps map[string]callRoute // the messages that cancel or continue calls
 	oneWay    map[string]func(*callRequest) error

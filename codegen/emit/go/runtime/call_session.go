@@ -184,7 +184,7 @@ func callRangeFrame(table *callTable, request []byte, unread error) (reply []byt
 		return nil, 0, unread
 	}
 	version = table.versions[len(table.versions)-1]
-	if reply, err = negotiation.answer.encode(nil, negotiation.answer.own, callStamp{version: version, id: negotiation.id}); err != nil {
+	if reply, err = negotiation.answer.encode(nil, negotiation.answer.own, callAssigned{version: version, id: negotiation.id}); err != nil {
 		return nil, 0, err
 	}
 	for _, bytes := range negotiation.repeated {

@@ -119,7 +119,7 @@ func (s *callSession) answerFrame(buffer *callBuffer, r *callRequest, answer any
 	if part == nil {
 		return nil, false, errors.New("its answer is nil")
 	}
-	frame, err = part.frame(buffer, answer, callStamp{r.version, r.id, r.flow.counter.at(r.answerCount)})
+	frame, err = part.frame(buffer, answer, callAssigned{r.version, r.id, r.flow.counter.at(r.answerCount)})
 	if part.count != nil {
 		r.answerCount++
 	}
@@ -248,7 +248,7 @@ func (s *callSession) sendVerdict(r *callRequest, verdict error) bool {
 		own = r.flow.cancel
 	}
 	if s.canSend() && !r.isMute && own.isIn(r.version) {
-		err := callWriteOwn(s.link, own.answer, callStamp{version: r.version, id: r.id})
+		err := callWriteOwn(s.link, own.answer, callAssigned{version: r.version, id: r.id})
 		if err == nil {
 			return true
 		}

@@ -53,8 +53,8 @@ type callFlow struct {
 // callPart is a message in its role in a flow.
 type callPart struct {
 	name string
-	// encode writes a copy of the message that has the id and the count of the stamp.
-	encode func(dst []byte, message any, stamp callStamp) ([]byte, error)
+	// encode writes a copy of the message with the assigned id and count.
+	encode func(dst []byte, message any, assigned callAssigned) ([]byte, error)
 	id     func(message any) callID // nil without match
 	count  func(message any) uint64 // nil if the message has no counter
 	isLast func(message any) bool   // nil if it never ends its direction of the call
@@ -97,8 +97,8 @@ type callKey struct {
 	id    callID
 }
 
-// callStamp has what the runtime decides about a frame.
-type callStamp struct {
+// callAssigned has what the runtime decides about a frame.
+type callAssigned struct {
 	version int
 	id      callID
 	count   uint64
@@ -143,9 +143,9 @@ func (p *callPart) idOf(message any) callID {
 func (p *callPart) ends(message any) bool { return p.isLast != nil && p.isLast(message) }
 
 // frame encodes a message into the buffer. A custom function of the schema may panic, and must not do so under a lock.
-func (p *callPart) frame(buffer *callBuffer, message any, stamp callStamp) (_ []byte, err error) {
+func (p *callPart) frame(buffer *callBuffer, message any, assigned callAssigned) (_ []byte, err error) {
 	defer callRecover(&err)
-	buffer.bytes, err = p.encode(buffer.bytes[:0], message, stamp)
+	buffer.bytes, err = p.encode(buffer.bytes[:0], message, assigned)
 	return buffer.bytes, err
 }
 
@@ -173,10 +173,10 @@ func callNameOf[Message any](message *Message, name string) string {
 }
 
 // callWriteOwn sends a message that has no field but its id.
-func callWriteOwn(link callLink, part *callPart, stamp callStamp) error {
+func callWriteOwn(link callLink, part *callPart, assigned callAssigned) error {
 	buffer := callNewBuffer()
 	defer buffer.free()
-	frame, err := part.frame(buffer, part.own, stamp)
+	frame, err := part.frame(buffer, part.own, assigned)
 	if err != nil {
 		return err
 	}

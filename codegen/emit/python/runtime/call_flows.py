@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Literal
 
-# These hold for one connection, and are those of TypeScript's calls. docs/reference/calls.md explains them.
+# A connection has the same limits as in TypeScript. docs/reference/calls.md explains them.
 TIMEOUT_SECONDS = 30.0
 CONNECT_TIMEOUT_SECONDS = 20.0
 IN_FLIGHT_MAX = 256

@@ -346,7 +346,9 @@ class Served:
                 self._answer(request, flow, await result)
             else:
                 await self._answer_all(request, flow, result)
-        except (Exception, asyncio.CancelledError) as cause:
+        except KeyboardInterrupt, SystemExit, GeneratorExit:
+            raise
+        except BaseException as cause:
             if request.verdict is None or not isinstance(cause, asyncio.CancelledError | ConnectionAbortedError):
                 self._fail(request, cause)
         finally:
@@ -361,7 +363,7 @@ class Served:
                     raise TypeError("it has yielded an answer after the one that ends its flow")
                 self._answer(request, flow, answer)
                 if request.is_over:
-                    # It runs to its end, because closing it would roll back a transaction around its last answer.
+                    # The generator runs to its end, because closing it would roll back an open transaction.
                     self._start_clock(request)
                     continue
                 if not self._link.can_write:

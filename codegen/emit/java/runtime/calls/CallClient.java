@@ -40,8 +40,9 @@ record CallClient(CallClientCore core, long timeoutNanos, CallSession connection
       CallClientOptions.refuse(options.hasDelimiter, "delimiter", "is only for a DEALER");
       return start(options, false, () -> {
         CallSocket socket = options.tls == null ? open.call() : secured(open.call(), options);
+        Objects.requireNonNull(socket, "the socket").refuseFalseEnds(protocol);
         var decoder = protocol.answers.streamDecoder(protocol.answers::decode, options.maxSize);
-        return new CallStreamLink(Objects.requireNonNull(socket, "the socket"), decoder, THREADS, null);
+        return new CallStreamLink(socket, decoder, THREADS, null);
       });
     }
 

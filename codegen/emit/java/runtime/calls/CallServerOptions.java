@@ -18,7 +18,7 @@ public final class CallServerOptions<A> {
   int queueBytesMax = CallLimits.QUEUE_BYTES_MAX;
   int maxSize;
 
-  /** It is above a client's default, so that a caller's own limit decides first. */
+  /** A handler gets more time than a client's default, so that a caller's own limit decides first. */
   long handlerTimeoutNanos = TimeUnit.SECONDS.toNanos(60);
 
   /** Orchestrators usually kill after 30 s. */

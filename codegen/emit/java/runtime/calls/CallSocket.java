@@ -24,6 +24,8 @@ public final class CallSocket {
   /** The idle time after which the kernel asks whether the peer is alive. Nothing else can tell. */
   private static final int KEEP_ALIVE_SECONDS = 15;
 
+  private static final String TLS_WITH_TRUE_ENDS = "TLSv1.3";
+
   final InputStream input;
   final OutputStream output;
   final SocketAddress address;
@@ -34,6 +36,7 @@ public final class CallSocket {
   private final Closeable outputEnd;
   private final Closeable whole;
   private List<Certificate> certificates = List.of();
+  private boolean hasOlderTls;
 
   private CallSocket(Socket top, Socket tcp) throws IOException {
     input = top.getInputStream();
@@ -51,6 +54,7 @@ public final class CallSocket {
     }
     if (top instanceof SSLSocket secure) {
       certificates = certificatesOf(secure);
+      hasOlderTls = !secure.getSession().getProtocol().equals(TLS_WITH_TRUE_ENDS);
     }
   }
 
@@ -106,9 +110,17 @@ public final class CallSocket {
   /** Before 1.3, TLS answers the peer's end by itself, which would confirm messages that no handler has seen. */
   static SSLParameters withTrueEnds(SSLParameters parameters, CallProtocol protocol) {
     if (protocol.endIsReceipt) {
-      parameters.setProtocols(new String[] {"TLSv1.3"});
+      parameters.setProtocols(new String[] {TLS_WITH_TRUE_ENDS});
     }
     return parameters;
+  }
+
+  /** The program's own socket has made its handshake already, so the client can only refuse it. */
+  void refuseFalseEnds(CallProtocol protocol) throws IOException {
+    if (hasOlderTls && protocol.endIsReceipt) {
+      close(true);
+      throw new IOException("the protocol needs TLS 1.3, because older versions confirm unhandled messages");
+    }
   }
 
   /** Makes the handshake on a layer above this socket. The TCP beneath stays at hand for a reset. */

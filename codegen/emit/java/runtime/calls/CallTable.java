@@ -76,7 +76,7 @@ final class CallTable {
     Map<?, NavigableSet<CallProgress>> aside = call.id == null ? asideByFlow : asideById;
     Object key = call.id == null ? call.flow : call.id;
     if (ready.remove(call)) {
-      // It may have returned for a free id, which the next call can have now.
+      // The call may have returned for a free id, which the next call can have now.
       recall(aside, key);
     } else if (aside.get(key).remove(call) && aside.get(key).isEmpty()) {
       aside.remove(key);
