@@ -1,7 +1,7 @@
 /** Everything that can be generated from a schema: the argument of `--emit`, and a short description. */
 export const outputSummaries = {
   typescript: "messages.ts with the types, codec.ts with the codecs, json.ts and stream.ts",
-  calls: "typed clients and servers for the flows, beside the output typescript, python, go or java",
+  calls: "typed clients and servers for the flows, beside typescript, python, go or java",
   zeromq: "their link for pyzmq, pebbe/zmq4 or JeroMQ; needs calls, and python, go or java",
   react: "react.ts: the hooks of a service in the short form; needs typescript",
   go: "<protocol>/*.go: a package for Go, with types, encoders and decoders",

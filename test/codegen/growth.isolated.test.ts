@@ -35,8 +35,8 @@ test("types that use another type twice, level upon level, are each looked at on
   expect(files.map(({ name }) => name)).toEqual(["messages.ts", "codec.ts", "json.ts", "stream.ts"]);
 });
 
-// The output react needs a schema in the short form.
-const outputs = outputNames.filter((name) => name !== "react" && name !== "calls");
+// The output react needs a schema in the short form, and the outputs of calls need flows.
+const outputs = outputNames.filter((name) => !["react", "calls", "zeromq"].includes(name));
 
 test.each(outputs)(
   "the output %s of three times as many messages and types takes about three times the work",

@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { freePort } from "../support/child-server.ts";
@@ -56,11 +56,12 @@ function install(project: string): void {
   const archive = join(project, manifest.dependencies.hawser.replace("file:", ""));
   mkdirSync(join(target, "hawser"), { recursive: true });
   mkdirSync(join(target, ".bin"));
-  for (const scope of ["@grpc", "@types"]) mkdirSync(join(target, scope));
   execFileSync("tar", ["-xzf", archive, "--strip-components=1", "-C", join(target, "hawser")]);
   const hawser = JSON.parse(readFileSync(join(target, "hawser/package.json"), "utf8"));
   for (const name of Object.keys({ ...hawser.dependencies, ...manifest.dependencies, ...manifest.devDependencies })) {
-    if (name !== "hawser") symlinkSync(join(modules, name), join(target, name));
+    if (name === "hawser") continue;
+    mkdirSync(dirname(join(target, name)), { recursive: true });
+    symlinkSync(join(modules, name), join(target, name));
   }
   chmodSync(join(target, "hawser/dist/cli/main.js"), 0o755);
   symlinkSync("../hawser/dist/cli/main.js", join(target, ".bin/hawser"));
