@@ -17,6 +17,15 @@ export function nanosecondsPerCall(run: () => unknown, warmUpMs: number, duratio
   return percentile(times, 0.25);
 }
 
+/** The mean processor time of one call of `run`, in nanoseconds. It includes the threads of the garbage collector. */
+export function processorNanosecondsPerCall(run: () => unknown, durationMs: number): number {
+  const before = process.cpuUsage();
+  let calls = 0;
+  for (let spentMs = 0; spentMs < durationMs; calls += 1_000) spentMs += timed(run, 1_000);
+  const { user, system } = process.cpuUsage(before);
+  return ((user + system) * 1_000) / calls;
+}
+
 /** The middle value, or the mean of the two middle ones. */
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);

@@ -9,7 +9,7 @@ interface LibraryWork extends Work {
 
 /** What a library does for each of the cases. */
 export function worksOf(library: Library): readonly LibraryWork[] {
-  return cases.map((each) => workOf(library, each));
+  return cases.map((each) => ({ ...workOf(library, each), countsCollections: each.countsCollections }));
 }
 
 function workOf(library: Library, each: Case): LibraryWork {

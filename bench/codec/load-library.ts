@@ -4,6 +4,7 @@ import type { Library } from "./library.ts";
 export const libraries: Readonly<Record<LibraryName, () => Promise<Library>>> = {
   hawser: async () => (await import("./libraries/hawser.ts")).hawser,
   "hawser-into": async () => (await import("./libraries/hawser.ts")).hawserInto,
+  handwritten: async () => (await import("./libraries/handwritten.ts")).handwritten,
   protobufjs: async () => (await import("./libraries/protobufjs.ts")).protobufjs,
   "protobuf-es": async () => (await import("./libraries/protobuf-es.ts")).protobufEs,
   avsc: async () => (await import("./libraries/avsc.ts")).avsc,
@@ -17,6 +18,7 @@ export const libraries: Readonly<Record<LibraryName, () => Promise<Library>>> = 
 export type LibraryName =
   | "hawser"
   | "hawser-into"
+  | "handwritten"
   | "protobufjs"
   | "protobuf-es"
   | "avsc"

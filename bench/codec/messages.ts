@@ -2,11 +2,11 @@ import type { ClientMessage, ClientRequest, ServerMessage } from "hawser/protoco
 import { seededRandom } from "../../test/support/seeded-random.ts";
 
 /** The content of one measurement: one message, a list of requests, or a stream of messages of every type. */
-export type Case =
-  | { readonly name: string; readonly family: "client"; readonly message: ClientMessage }
-  | { readonly name: string; readonly family: "server"; readonly message: ServerMessage }
-  | { readonly name: string; readonly family: "batch"; readonly requests: readonly ClientRequest[] }
-  | { readonly name: string; readonly family: "mixed"; readonly messages: readonly FamilyMessage[] };
+export type Case = { readonly name: string; readonly countsCollections?: boolean } & (
+  | FamilyMessage
+  | { readonly family: "batch"; readonly requests: readonly ClientRequest[] }
+  | { readonly family: "mixed"; readonly messages: readonly FamilyMessage[] }
+);
 
 /** A message and its family. */
 export type FamilyMessage =
@@ -95,7 +95,7 @@ const nonce = 81_985_529_216_486_895n;
 export const cases: readonly Case[] = [
   { name: "ClientRequest 16 B", family: "client", message: request(16) },
   { name: "ClientRequest 128 B", family: "client", message: request(128) },
-  { name: "ClientRequest 4 KiB", family: "client", message: request(4_096) },
+  { name: "ClientRequest 4 KiB", family: "client", message: request(4_096), countsCollections: true },
   {
     name: "ClientResponse 128 B",
     family: "server",

@@ -1,7 +1,7 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
-import { median, nanosecondsPerCall } from "../measure.ts";
+import { median, nanosecondsPerCall, processorNanosecondsPerCall } from "../measure.ts";
 import { progress } from "../report.ts";
 
 /**
@@ -25,6 +25,8 @@ export interface Work {
   readonly parts: Readonly<Record<string, (() => unknown) | undefined>>;
   /** The number of messages that one call handles. */
   readonly messages: number;
+  /** Set if the results are so large that rare garbage collections are most of the cost. Short turns would miss them by chance. */
+  readonly countsCollections?: boolean | undefined;
 }
 
 /** Starts `script` once for each side, with the side's arguments. Returns the medians by side and case. */
@@ -61,9 +63,11 @@ export function answerTurns(works: readonly Work[]): void {
   };
   nanosecondsPerCall(everything, Number(process.argv[2]) * 4, 1);
   process.on("message", (index: number) => {
-    const { parts, messages } = works[index] as Work;
+    const { parts, messages, countsCollections } = works[index] as Work;
+    const measure = (run: () => unknown): number =>
+      countsCollections ? processorNanosecondsPerCall(run, LONG_TURN_MS) : nanosecondsPerCall(run, TURN_MS, TURN_MS);
     const times = Object.entries(parts).flatMap(([part, run]) =>
-      run === undefined ? [] : [[part, nanosecondsPerCall(run, TURN_MS, TURN_MS) / messages]],
+      run === undefined ? [] : [[part, measure(run) / messages]],
     );
     process.send?.(Object.fromEntries(times));
   });
@@ -102,3 +106,5 @@ function medians(turns: readonly Times[]): Times {
 }
 
 const TURN_MS = 10;
+/** V8 collects after each 64 MB of new buffers. Results of 4 KiB reach that several times in such a turn. */
+const LONG_TURN_MS = 150;

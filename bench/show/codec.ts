@@ -53,18 +53,16 @@ export const codec: Show<CodecMeasurements> = {
 /** The README's comparison: encoding and decoding together, beside the library that comes closest or wins. */
 export function codecHeadline({ libraries }: CodecMeasurements): readonly Contest[] {
   const own = caseOf(libraryOf(libraries, "hawser"), STREAM);
-  const contests = libraries
-    .filter(({ library }) => !library.startsWith("hawser"))
-    .map((other) => {
-      const { encodeNs, decodeNs } = caseOf(other, STREAM);
-      const ownEncodeNs = encodeNs / factorOf(libraries, other, STREAM, "encodeNs");
-      return {
-        task: "[A codec](bench/README.md#codec): mixed messages, each encoded and decoded",
-        ours: 1e9 / (ownEncodeNs + own.decodeNs),
-        rival: other.library,
-        theirs: 1e9 / (encodeNs + decodeNs),
-      };
-    });
+  const contests = libraries.filter(isRival).map((other) => {
+    const { encodeNs, decodeNs } = caseOf(other, STREAM);
+    const ownEncodeNs = encodeNs / factorOf(libraries, other, STREAM, "encodeNs");
+    return {
+      task: "[A codec](bench/README.md#codec): mixed messages, each encoded and decoded",
+      ours: 1e9 / (ownEncodeNs + own.decodeNs),
+      rival: other.library,
+      theirs: 1e9 / (encodeNs + decodeNs),
+    };
+  });
   return contests.toSorted((a, b) => a.ours / a.theirs - b.ours / b.theirs).slice(0, 1);
 }
 
@@ -87,7 +85,7 @@ function streamTable(libraries: readonly LibraryMeasurements[]): string {
 }
 
 function casesTable(libraries: readonly LibraryMeasurements[]): string {
-  const others = libraries.filter(({ library }) => !library.startsWith("hawser"));
+  const others = libraries.filter(isRival);
   const rows = libraryOf(libraries, "hawser").cases.map((own) => {
     const cells = parts.flatMap((part) => {
       const [fastest] = others
@@ -124,6 +122,11 @@ function factorOf(
 ): number {
   const same = libraryOf(libraries, other.ownsResult || part === "decodeNs" ? "hawser" : "hawser-into");
   return caseOf(other, name)[part] / caseOf(same, name)[part];
+}
+
+/** The handwritten codec shows the floor, and is nothing that a program could choose. */
+function isRival({ library }: LibraryMeasurements): boolean {
+  return !library.startsWith("hawser") && library !== "handwritten";
 }
 
 function libraryOf(libraries: readonly LibraryMeasurements[], name: string): LibraryMeasurements {
