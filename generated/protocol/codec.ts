@@ -126,58 +126,88 @@ let readEnd = 0;
  * bytes; it is the caller's to keep and to change.
  */
 export function encodeClientMessage(message: ClientMessage, version: ProtocolVersion): wire.EncodedFrame {
-  const slab = wire.reserve(sizeMaxClientFrame(message, version));
-  const start = slab.used;
+  const slab = wire.openSlab();
+  return slab.take(writeClientFrame(slab, message, version));
+}
+
+function writeClientFrame(target: wire.Slab, message: ClientMessage, version: ProtocolVersion): number {
   try {
-    return slab.take(writeClientFrame(slab, start, message, version));
+    let end: number;
+    switch (version) {
+      case 1:
+        end = writeClientMessageV1(target, message);
+        break;
+      case 2:
+        end = writeClientMessageV2(target, message);
+        break;
+      case 3:
+        end = writeClientMessageV3(target, message);
+        break;
+      case 4:
+        end = writeClientMessageV4(target, message);
+        break;
+      case 5:
+        end = writeClientMessageV5(target, message);
+        break;
+      case 6:
+        end = writeClientMessageV6(target, message);
+        break;
+      case 7:
+        end = writeClientMessageV7(target, message);
+        break;
+      default:
+        throw wire.unsupportedVersion("version", target.used, version, "1, 2, 3, 4, 5, 6, 7");
+    }
+    return end;
   } catch (error) {
-    throw wire.fromFrameStart(wire.forVersion(error, version), start);
+    throw target.failure(wire.forVersion(error, version));
   }
 }
 
-function sizeMaxClientFrame(message: ClientMessage, version: ProtocolVersion): number {
-  switch (version) {
-    case 1:
-      return 6 + sizeMaxClientMessageV1(message);
-    case 2:
-      return 6 + sizeMaxClientMessageV2(message);
-    case 3:
-      return 6 + sizeMaxClientMessageV3(message);
-    case 4:
-      return 6 + sizeMaxClientMessageV4(message);
-    case 5:
-      return 6 + sizeMaxClientMessageV5(message);
-    case 6:
-      return 6 + sizeMaxClientMessageV6(message);
-    case 7:
-      return 6 + sizeMaxClientMessageV7(message);
-    default:
-      return 6;
-  }
-}
-
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxClientMessageV1(message: ClientMessage): number {
-  if (!wire.isObject(message)) return 0;
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeClientMessageV1(target: wire.Slab, message: ClientMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      return 9 + sizeMaxCapabilities(message.capabilities);
+      start = beginFrame(target, 1, 1, 15 + sizeMaxCapabilities(message.capabilities));
+      return writeCreateSessionV1(target, start, message);
     case "ContinueSession":
-      return 10 + wire.stringSizeMax(message.sessionId);
+      start = beginFrame(target, 1, 2, 16 + wire.stringSizeMax(message.sessionId));
+      return writeContinueSessionV1(target, start, message);
     case "KeepAlive":
-      return 9;
+      start = beginFrame(target, 1, 3, 15);
+      return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      return 29 + wire.bytesSize(message.payload);
+      start = beginFrame(target, 1, 4, 35 + wire.bytesSize(message.payload));
+      return writeClientRequestV1(target, start, message);
     case "ServerRequestAck":
-      return 9;
+      start = beginFrame(target, 1, 5, 15);
+      return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      return 2;
+      start = beginFrame(target, 1, 6, 8);
+      return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      return 1;
+      start = beginFrame(target, 1, 7, 7);
+      return start;
     case "Query":
-      return 15 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.payload);
+      start = beginFrame(target, 1, 8,
+        21 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.payload),
+      );
+      return writeQueryV1(target, start, message);
+    case "Batch":
+    case "RequestTrace":
+    case "Watch":
+    case "WatchCredit":
+    case "Unwatch":
+    case "FinishWork":
+    case "TakeWork":
+    case "GroupWatches":
+      throw wire.notInVersion("message.type", target.used + 6, message.type, 1);
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
   }
 }
 
@@ -188,33 +218,216 @@ function sizeMaxCapabilities(value: Capabilities): number {
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxClientMessageV2(message: ClientMessage): number {
-  if (!wire.isObject(message)) return 0;
+/** Reserves `size` bytes, writes the start of a frame, and returns where the rest begins. */
+function beginFrame(target: wire.Slab, version: number, tag: number, size: number): number {
+  const start = target.reserve(size);
+  wire.setU32(target, start, 0x7a726166);
+  target.bytes[start + 4] = 0x74;
+  target.bytes[start + 5] = version;
+  target.bytes[start + 6] = tag;
+  return start + 7;
+}
+
+function writeCreateSessionV1(target: wire.Slab, start: number, message: CreateSession): number {
+  const capabilities = message.capabilities;
+  const capabilitiesEnd = writeCapabilities(target, start, capabilities, "CreateSession.capabilities");
+  const nonce = message.nonce;
+  wire.writeI64(target, capabilitiesEnd, nonce, "CreateSession.nonce");
+  if (nonce === 0n) throw wire.outOfRange("CreateSession.nonce", capabilitiesEnd, nonce, "which is not allowed");
+  return capabilitiesEnd + 8;
+}
+
+function writeCapabilities(target: wire.Slab, start: number, value: Capabilities, path: string): number {
+  if (!wire.isRecord(value)) throw wire.invalidValue(path, start, value, "an object with entries");
+  let offset = start + 2;
+  let count = 0;
+  let key: string | undefined;
+  try {
+    for (const entryKey in value) {
+      if (!wire.hasOwn(value, entryKey)) continue;
+      const entryValue = value[entryKey] as string;
+      key = entryKey;
+      const entryKeyEnd = wire.writeString(target, offset + 2, entryKey, "", offset);
+      const entryKeyLength = entryKeyEnd - (offset + 2);
+      if (entryKeyLength > 65535) throw wire.tooLarge("", offset, entryKeyLength, "bytes", 65535);
+      target.view.setUint16(offset, entryKeyLength);
+      const entryValueEnd = wire.writeString(target, entryKeyEnd + 2, entryValue, "", entryKeyEnd);
+      const entryValueLength = entryValueEnd - (entryKeyEnd + 2);
+      if (entryValueLength > 65535) throw wire.tooLarge("", entryKeyEnd, entryValueLength, "bytes", 65535);
+      target.view.setUint16(entryKeyEnd, entryValueLength);
+      offset = entryValueEnd;
+      count++;
+    }
+  } catch (error) {
+    count = Object.keys(value).length;
+    if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+    if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+    throw wire.within(error, wire.entryPath(path, key, count));
+  }
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  return offset;
+}
+
+function writeContinueSessionV1(target: wire.Slab, start: number, message: ContinueSession): number {
+  if (message.seen !== undefined) throw wire.notInVersion("ContinueSession.seen", start, message.seen, 1);
+  const sessionId = message.sessionId;
+  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "ContinueSession.sessionId", start);
+  const sessionIdLength = sessionIdEnd - (start + 1);
+  if (sessionIdLength > 255) throw wire.tooLarge("ContinueSession.sessionId", start, sessionIdLength, "bytes", 255);
+  if (sessionIdLength < 1) {
+    throw wire.lengthOutOfRange("ContinueSession.sessionId", start, sessionIdLength, "the smallest is 1");
+  }
+  target.bytes[start] = sessionIdLength;
+  const nonce = message.nonce;
+  wire.writeI64(target, sessionIdEnd, nonce, "ContinueSession.nonce");
+  if (nonce === 0n) throw wire.outOfRange("ContinueSession.nonce", sessionIdEnd, nonce, "which is not allowed");
+  return sessionIdEnd + 8;
+}
+
+function writeKeepAlive(target: wire.Slab, start: number, message: KeepAlive): number {
+  const timestamp = message.timestamp;
+  wire.writeI53(target, start, timestamp, "KeepAlive.timestamp");
+  return start + 8;
+}
+
+function writeClientRequestV1(target: wire.Slab, start: number, message: ClientRequest): number {
+  if (message.idempotencyKey !== undefined) {
+    throw wire.notInVersion("ClientRequest.idempotencyKey", start, message.idempotencyKey, 1);
+  }
+  if (message.caller !== undefined) throw wire.notInVersion("ClientRequest.caller", start, message.caller, 1);
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "ClientRequest.requestId");
+  if (requestId < 0) throw wire.outOfRange("ClientRequest.requestId", start, requestId, "the smallest is 0");
+  const lowestPendingRequestId = message.lowestPendingRequestId;
+  wire.writeI53(target, start + 8, lowestPendingRequestId, "ClientRequest.lowestPendingRequestId");
+  if (lowestPendingRequestId < 0) {
+    throw wire.outOfRange("ClientRequest.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
+  }
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, start + 20, payload, "ClientRequest.payload", start + 16);
+  const payloadLength = payloadEnd - (start + 20);
+  if (payloadLength > 2147483647) {
+    throw wire.tooLarge("ClientRequest.payload", start + 16, payloadLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, start + 16, payloadLength);
+  const createdAt = message.createdAt;
+  wire.writeI53(target, payloadEnd, createdAt, "ClientRequest.createdAt");
+  return payloadEnd + 8;
+}
+
+function writeServerRequestAck(target: wire.Slab, start: number, message: ServerRequestAck): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "ServerRequestAck.requestId");
+  if (requestId < 0) throw wire.outOfRange("ServerRequestAck.requestId", start, requestId, "the smallest is 0");
+  return start + 8;
+}
+
+function writeCloseSession(target: wire.Slab, start: number, message: CloseSession): number {
+  const reason = message.reason;
+  target.bytes[start] = tagOfCloseReason(reason, "CloseSession.reason", start);
+  return start + 1;
+}
+
+function tagOfCloseReason(value: CloseReason, path: string, offset: number): number {
+  switch (value) {
+    case "ClientShutdown":
+      return 1;
+    default:
+      throw wire.invalidValue(path, offset, value, "a value of CloseReason");
+  }
+}
+
+function writeQueryV1(target: wire.Slab, start: number, message: Query): number {
+  if (message.caller !== undefined) throw wire.notInVersion("Query.caller", start, message.caller, 1);
+  const correlationId = message.correlationId;
+  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "Query.correlationId", start);
+  const correlationIdLength = correlationIdEnd - (start + 2);
+  if (correlationIdLength > 65535) {
+    throw wire.tooLarge("Query.correlationId", start, correlationIdLength, "bytes", 65535);
+  }
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("Query.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  target.view.setUint16(start, correlationIdLength);
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, correlationIdEnd + 4, payload, "Query.payload", correlationIdEnd);
+  const payloadLength = payloadEnd - (correlationIdEnd + 4);
+  if (payloadLength > 2147483647) {
+    throw wire.tooLarge("Query.payload", correlationIdEnd, payloadLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, correlationIdEnd, payloadLength);
+  const createdAt = message.createdAt;
+  wire.writeI53(target, payloadEnd, createdAt, "Query.createdAt");
+  return payloadEnd + 8;
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeClientMessageV2(target: wire.Slab, message: ClientMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      return 14 + sizeMaxCapabilities(message.capabilities);
+      start = beginFrame(target, 2, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      return 10 + wire.stringSizeMax(message.sessionId);
+      start = beginFrame(target, 2, 2, 16 + wire.stringSizeMax(message.sessionId));
+      return writeContinueSessionV1(target, start, message);
     case "KeepAlive":
-      return 9;
+      start = beginFrame(target, 2, 3, 15);
+      return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      return 29 + wire.bytesSize(message.payload);
+      start = beginFrame(target, 2, 4, 35 + wire.bytesSize(message.payload));
+      return writeClientRequestV1(target, start, message);
     case "ServerRequestAck":
-      return 9;
+      start = beginFrame(target, 2, 5, 15);
+      return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      return 2;
+      start = beginFrame(target, 2, 6, 8);
+      return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      return 1;
+      start = beginFrame(target, 2, 7, 7);
+      return start;
     case "Query":
-      return 15 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.payload);
+      start = beginFrame(target, 2, 8,
+        21 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.payload),
+      );
+      return writeQueryV1(target, start, message);
     case "Batch":
-      return 1 + sizeMaxClientBatchV2Items(message.items);
+      start = beginFrame(target, 2, 9, 7 + sizeMaxClientBatchV2Items(message.items));
+      return writeClientBatchV2(target, start, message);
     case "RequestTrace":
-      return 34;
+      start = beginFrame(target, 2, 10, 40);
+      return writeRequestTrace(target, start, message);
+    case "Watch":
+    case "WatchCredit":
+    case "Unwatch":
+    case "FinishWork":
+    case "TakeWork":
+    case "GroupWatches":
+      throw wire.notInVersion("message.type", target.used + 6, message.type, 2);
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
   }
+}
+
+function writeCreateSessionV2(target: wire.Slab, start: number, message: CreateSession): number {
+  const capabilities = message.capabilities;
+  const capabilitiesEnd = writeCapabilities(target, start, capabilities, "CreateSession.capabilities");
+  const nonce = message.nonce;
+  wire.writeI64(target, capabilitiesEnd, nonce, "CreateSession.nonce");
+  if (nonce === 0n) throw wire.outOfRange("CreateSession.nonce", capabilitiesEnd, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  target.bytes[capabilitiesEnd + 8] = sessionTimeout === undefined ? 0 : 1;
+  let sessionTimeoutEnd = capabilitiesEnd + 9;
+  if (sessionTimeout !== undefined) {
+    wire.writeU32(target, capabilitiesEnd + 9, sessionTimeout, "CreateSession.sessionTimeout");
+    sessionTimeoutEnd = capabilitiesEnd + 13;
+  }
+  return sessionTimeoutEnd;
 }
 
 function sizeMaxClientBatchV2Items(value: ReadonlyArray<ClientMessage>): number {
@@ -224,7 +437,7 @@ function sizeMaxClientBatchV2Items(value: ReadonlyArray<ClientMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerClientMessageV2(message: ClientMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -251,70 +464,298 @@ function sizeMaxInnerClientMessageV2(message: ClientMessage): number {
   }
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxClientMessageV3(message: ClientMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeClientBatchV2(target: wire.Slab, start: number, message: ClientBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeClientBatchV2Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeClientBatchV2Items(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<ClientMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ClientMessage;
+      const elementEnd = writeInnerClientMessageV2(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerClientMessageV2(target: wire.Slab, start: number, message: ClientMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
+    switch (message.type) {
+      case "CreateSession":
+        target.bytes[start] = 1;
+        return writeCreateSessionV2(target, start + 1, message);
+      case "ContinueSession":
+        target.bytes[start] = 2;
+        return writeContinueSessionV1(target, start + 1, message);
+      case "KeepAlive":
+        target.bytes[start] = 3;
+        return writeKeepAlive(target, start + 1, message);
+      case "ClientRequest":
+        target.bytes[start] = 4;
+        return writeClientRequestV1(target, start + 1, message);
+      case "ServerRequestAck":
+        target.bytes[start] = 5;
+        return writeServerRequestAck(target, start + 1, message);
+      case "CloseSession":
+        target.bytes[start] = 6;
+        return writeCloseSession(target, start + 1, message);
+      case "ConnectionClosed":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Query":
+        target.bytes[start] = 8;
+        return writeQueryV1(target, start + 1, message);
+      case "RequestTrace":
+        target.bytes[start] = 10;
+        return writeRequestTrace(target, start + 1, message);
+      case "Watch":
+      case "WatchCredit":
+      case "Unwatch":
+      case "FinishWork":
+      case "TakeWork":
+      case "GroupWatches":
+        throw wire.notInVersion(".type", start, message.type, 2);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeRequestTrace(target: wire.Slab, start: number, message: RequestTrace): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "RequestTrace.requestId");
+  if (requestId < 0) throw wire.outOfRange("RequestTrace.requestId", start, requestId, "the smallest is 0");
+  const traceId = message.traceId;
+  wire.writeFixedBytes(target, start + 8, traceId, 16, "RequestTrace.traceId", start + 8);
+  const spanId = message.spanId;
+  wire.writeFixedBytes(target, start + 24, spanId, 8, "RequestTrace.spanId", start + 24);
+  const flags = message.flags;
+  wire.writeU8(target, start + 32, flags, "RequestTrace.flags");
+  return start + 33;
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeClientMessageV3(target: wire.Slab, message: ClientMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      return 14 + sizeMaxCapabilities(message.capabilities);
+      start = beginFrame(target, 3, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      return (
-        11 +
+      start = beginFrame(target, 3, 2,
+        17 +
         wire.stringSizeMax(message.sessionId) +
-        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen)),
       );
+      return writeContinueSessionV3(target, start, message);
     case "KeepAlive":
-      return 9;
+      start = beginFrame(target, 3, 3, 15);
+      return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      return (
-        33 +
+      start = beginFrame(target, 3, 4,
+        39 +
         wire.bytesSize(message.payload) +
         (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeClientRequestV3(target, start, message);
     case "ServerRequestAck":
-      return 9;
+      start = beginFrame(target, 3, 5, 15);
+      return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      return 2;
+      start = beginFrame(target, 3, 6, 8);
+      return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      return 1;
+      start = beginFrame(target, 3, 7, 7);
+      return start;
     case "Query":
-      return (
-        17 +
+      start = beginFrame(target, 3, 8,
+        23 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeQueryV3(target, start, message);
     case "Batch":
-      return 1 + sizeMaxClientBatchV3Items(message.items);
+      start = beginFrame(target, 3, 9, 7 + sizeMaxClientBatchV3Items(message.items));
+      return writeClientBatchV3(target, start, message);
     case "RequestTrace":
-      return 34;
+      start = beginFrame(target, 3, 10, 40);
+      return writeRequestTrace(target, start, message);
     case "Watch":
-      return (
-        13 +
+      start = beginFrame(target, 3, 11,
+        19 +
         wire.bytesSize(message.payload) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeWatch(target, start, message);
     case "WatchCredit":
-      return 7;
+      start = beginFrame(target, 3, 12, 13);
+      return writeWatchCredit(target, start, message);
     case "Unwatch":
-      return 5;
+      start = beginFrame(target, 3, 13, 11);
+      return writeUnwatch(target, start, message);
     case "FinishWork":
-      return (
-        31 +
+      start = beginFrame(target, 3, 14,
+        37 +
         sizeMaxWorkOutcomeV3(message.outcome) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeFinishWorkV3(target, start, message);
     case "TakeWork":
-      return 21 + wire.stringSizeMax(message.capability);
+      start = beginFrame(target, 3, 15, 27 + wire.stringSizeMax(message.capability));
+      return writeTakeWork(target, start, message);
+    case "GroupWatches":
+      throw wire.notInVersion("message.type", target.used + 6, message.type, 3);
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
   }
 }
 
 function sizeMaxPosition(value: Position): number {
   if (!wire.isObject(value)) return 0;
   return 16;
+}
+
+function writeContinueSessionV3(target: wire.Slab, start: number, message: ContinueSession): number {
+  const sessionId = message.sessionId;
+  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "ContinueSession.sessionId", start);
+  const sessionIdLength = sessionIdEnd - (start + 1);
+  if (sessionIdLength > 255) throw wire.tooLarge("ContinueSession.sessionId", start, sessionIdLength, "bytes", 255);
+  if (sessionIdLength < 1) {
+    throw wire.lengthOutOfRange("ContinueSession.sessionId", start, sessionIdLength, "the smallest is 1");
+  }
+  target.bytes[start] = sessionIdLength;
+  const nonce = message.nonce;
+  wire.writeI64(target, sessionIdEnd, nonce, "ContinueSession.nonce");
+  if (nonce === 0n) throw wire.outOfRange("ContinueSession.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const seen = message.seen;
+  target.bytes[sessionIdEnd + 8] = seen === undefined ? 0 : 1;
+  let seenEnd = sessionIdEnd + 9;
+  if (seen !== undefined) {
+    const seenEndField = writePosition(target, sessionIdEnd + 9, seen, "ContinueSession.seen");
+    seenEnd = seenEndField;
+  }
+  return seenEnd;
+}
+
+function writePosition(target: wire.Slab, start: number, value: Position, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Position");
+  try {
+    const epoch = value.epoch;
+    wire.writeU53(target, start, epoch, ".epoch");
+    const indexField = value.index;
+    wire.writeU53(target, start + 8, indexField, ".index");
+    return start + 16;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeClientRequestV3(target: wire.Slab, start: number, message: ClientRequest): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "ClientRequest.requestId");
+  if (requestId < 0) throw wire.outOfRange("ClientRequest.requestId", start, requestId, "the smallest is 0");
+  const lowestPendingRequestId = message.lowestPendingRequestId;
+  wire.writeI53(target, start + 8, lowestPendingRequestId, "ClientRequest.lowestPendingRequestId");
+  if (lowestPendingRequestId < 0) {
+    throw wire.outOfRange("ClientRequest.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
+  }
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, start + 20, payload, "ClientRequest.payload", start + 16);
+  const payloadLength = payloadEnd - (start + 20);
+  if (payloadLength > 2147483647) {
+    throw wire.tooLarge("ClientRequest.payload", start + 16, payloadLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, start + 16, payloadLength);
+  const createdAt = message.createdAt;
+  wire.writeI53(target, payloadEnd, createdAt, "ClientRequest.createdAt");
+  const idempotencyKey = message.idempotencyKey;
+  target.bytes[payloadEnd + 8] = idempotencyKey === undefined ? 0 : 1;
+  let idempotencyKeyEnd = payloadEnd + 9;
+  if (idempotencyKey !== undefined) {
+    const idempotencyKeyEndField = wire.writeString(target, payloadEnd + 10, idempotencyKey, "ClientRequest.idempotencyKey", payloadEnd + 9);
+    const idempotencyKeyLength = idempotencyKeyEndField - (payloadEnd + 10);
+    if (idempotencyKeyLength > 255) {
+      throw wire.tooLarge("ClientRequest.idempotencyKey", payloadEnd + 9, idempotencyKeyLength, "bytes", 255);
+    }
+    if (idempotencyKeyLength < 1) {
+      throw wire.lengthOutOfRange("ClientRequest.idempotencyKey", payloadEnd + 9, idempotencyKeyLength, "the smallest is 1");
+    }
+    target.bytes[payloadEnd + 9] = idempotencyKeyLength;
+    idempotencyKeyEnd = idempotencyKeyEndField;
+  }
+  const caller = message.caller;
+  target.bytes[idempotencyKeyEnd] = caller === undefined ? 0 : 1;
+  let callerEnd = idempotencyKeyEnd + 1;
+  if (caller !== undefined) {
+    const callerEndField = wire.writeString(target, idempotencyKeyEnd + 2, caller, "ClientRequest.caller", idempotencyKeyEnd + 1);
+    const callerLength = callerEndField - (idempotencyKeyEnd + 2);
+    if (callerLength > 255) {
+      throw wire.tooLarge("ClientRequest.caller", idempotencyKeyEnd + 1, callerLength, "bytes", 255);
+    }
+    target.bytes[idempotencyKeyEnd + 1] = callerLength;
+    callerEnd = callerEndField;
+  }
+  return callerEnd;
+}
+
+function writeQueryV3(target: wire.Slab, start: number, message: Query): number {
+  const correlationId = message.correlationId;
+  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "Query.correlationId", start);
+  const correlationIdLength = correlationIdEnd - (start + 2);
+  if (correlationIdLength > 65535) {
+    throw wire.tooLarge("Query.correlationId", start, correlationIdLength, "bytes", 65535);
+  }
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("Query.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  target.view.setUint16(start, correlationIdLength);
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, correlationIdEnd + 4, payload, "Query.payload", correlationIdEnd);
+  const payloadLength = payloadEnd - (correlationIdEnd + 4);
+  if (payloadLength > 2147483647) {
+    throw wire.tooLarge("Query.payload", correlationIdEnd, payloadLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, correlationIdEnd, payloadLength);
+  const createdAt = message.createdAt;
+  wire.writeI53(target, payloadEnd, createdAt, "Query.createdAt");
+  const caller = message.caller;
+  target.bytes[payloadEnd + 8] = caller === undefined ? 0 : 1;
+  let callerEnd = payloadEnd + 9;
+  if (caller !== undefined) {
+    const callerEndField = wire.writeString(target, payloadEnd + 10, caller, "Query.caller", payloadEnd + 9);
+    const callerLength = callerEndField - (payloadEnd + 10);
+    if (callerLength > 255) throw wire.tooLarge("Query.caller", payloadEnd + 9, callerLength, "bytes", 255);
+    target.bytes[payloadEnd + 9] = callerLength;
+    callerEnd = callerEndField;
+  }
+  return callerEnd;
 }
 
 function sizeMaxClientBatchV3Items(value: ReadonlyArray<ClientMessage>): number {
@@ -324,7 +765,7 @@ function sizeMaxClientBatchV3Items(value: ReadonlyArray<ClientMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerClientMessageV3(message: ClientMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -397,66 +838,303 @@ function sizeMaxWorkOutcomeV3(value: WorkOutcome): number {
   }
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxClientMessageV4(message: ClientMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeClientBatchV3(target: wire.Slab, start: number, message: ClientBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeClientBatchV3Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeClientBatchV3Items(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<ClientMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ClientMessage;
+      const elementEnd = writeInnerClientMessageV3(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerClientMessageV3(target: wire.Slab, start: number, message: ClientMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
+    switch (message.type) {
+      case "CreateSession":
+        target.bytes[start] = 1;
+        return writeCreateSessionV2(target, start + 1, message);
+      case "ContinueSession":
+        target.bytes[start] = 2;
+        return writeContinueSessionV3(target, start + 1, message);
+      case "KeepAlive":
+        target.bytes[start] = 3;
+        return writeKeepAlive(target, start + 1, message);
+      case "ClientRequest":
+        target.bytes[start] = 4;
+        return writeClientRequestV3(target, start + 1, message);
+      case "ServerRequestAck":
+        target.bytes[start] = 5;
+        return writeServerRequestAck(target, start + 1, message);
+      case "CloseSession":
+        target.bytes[start] = 6;
+        return writeCloseSession(target, start + 1, message);
+      case "ConnectionClosed":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Query":
+        target.bytes[start] = 8;
+        return writeQueryV3(target, start + 1, message);
+      case "RequestTrace":
+        target.bytes[start] = 10;
+        return writeRequestTrace(target, start + 1, message);
+      case "Watch":
+        target.bytes[start] = 11;
+        return writeWatch(target, start + 1, message);
+      case "WatchCredit":
+        target.bytes[start] = 12;
+        return writeWatchCredit(target, start + 1, message);
+      case "Unwatch":
+        target.bytes[start] = 13;
+        return writeUnwatch(target, start + 1, message);
+      case "FinishWork":
+        target.bytes[start] = 14;
+        return writeFinishWorkV3(target, start + 1, message);
+      case "TakeWork":
+        target.bytes[start] = 15;
+        return writeTakeWork(target, start + 1, message);
+      case "GroupWatches":
+        throw wire.notInVersion(".type", start, message.type, 3);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeWatch(target: wire.Slab, start: number, message: Watch): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "Watch.watchId");
+  const credit = message.credit;
+  wire.writeU16(target, start + 4, credit, "Watch.credit");
+  if (credit < 1) throw wire.outOfRange("Watch.credit", start + 4, credit, "the smallest is 1");
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, start + 10, payload, "Watch.payload", start + 6);
+  const payloadLength = payloadEnd - (start + 10);
+  if (payloadLength > 2147483647) throw wire.tooLarge("Watch.payload", start + 6, payloadLength, "bytes", 2147483647);
+  wire.setU32(target, start + 6, payloadLength);
+  const caller = message.caller;
+  target.bytes[payloadEnd] = caller === undefined ? 0 : 1;
+  let callerEnd = payloadEnd + 1;
+  if (caller !== undefined) {
+    const callerEndField = wire.writeString(target, payloadEnd + 2, caller, "Watch.caller", payloadEnd + 1);
+    const callerLength = callerEndField - (payloadEnd + 2);
+    if (callerLength > 255) throw wire.tooLarge("Watch.caller", payloadEnd + 1, callerLength, "bytes", 255);
+    target.bytes[payloadEnd + 1] = callerLength;
+    callerEnd = callerEndField;
+  }
+  return callerEnd;
+}
+
+function writeWatchCredit(target: wire.Slab, start: number, message: WatchCredit): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchCredit.watchId");
+  const credit = message.credit;
+  wire.writeU16(target, start + 4, credit, "WatchCredit.credit");
+  if (credit < 1) throw wire.outOfRange("WatchCredit.credit", start + 4, credit, "the smallest is 1");
+  return start + 6;
+}
+
+function writeUnwatch(target: wire.Slab, start: number, message: Unwatch): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "Unwatch.watchId");
+  return start + 4;
+}
+
+function writeFinishWorkV3(target: wire.Slab, start: number, message: FinishWork): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "FinishWork.requestId");
+  if (requestId < 0) throw wire.outOfRange("FinishWork.requestId", start, requestId, "the smallest is 0");
+  const lowestPendingRequestId = message.lowestPendingRequestId;
+  wire.writeI53(target, start + 8, lowestPendingRequestId, "FinishWork.lowestPendingRequestId");
+  if (lowestPendingRequestId < 0) {
+    throw wire.outOfRange("FinishWork.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
+  }
+  const workId = message.workId;
+  wire.writeU53(target, start + 16, workId, "FinishWork.workId");
+  const attempt = message.attempt;
+  wire.writeU32(target, start + 24, attempt, "FinishWork.attempt");
+  if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
+  const outcome = message.outcome;
+  const outcomeEnd = writeWorkOutcomeV3(target, start + 28, outcome, "FinishWork.outcome");
+  const caller = message.caller;
+  target.bytes[outcomeEnd] = caller === undefined ? 0 : 1;
+  let callerEnd = outcomeEnd + 1;
+  if (caller !== undefined) {
+    const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
+    const callerLength = callerEndField - (outcomeEnd + 2);
+    if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
+    target.bytes[outcomeEnd + 1] = callerLength;
+    callerEnd = callerEndField;
+  }
+  return callerEnd;
+}
+
+function writeWorkOutcomeV3(target: wire.Slab, start: number, value: WorkOutcome, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a WorkOutcome");
+  try {
+    switch (value.type) {
+      case "Done":
+        target.bytes[start] = 1;
+        return writeWorkOutcomeV3Done(target, start + 1, value);
+      case "Failed":
+        target.bytes[start] = 2;
+        return writeWorkOutcomeV3Failed(target, start + 1, value);
+      case "Returned":
+        target.bytes[start] = 3;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeWorkOutcomeV3Done(target: wire.Slab, start: number, value: WorkOutcomeDone): number {
+  const result = value.result;
+  const resultEnd = wire.writeBytes(target, start + 4, result, ".result", start);
+  const resultLength = resultEnd - (start + 4);
+  if (resultLength > 2147483647) throw wire.tooLarge(".result", start, resultLength, "bytes", 2147483647);
+  wire.setU32(target, start, resultLength);
+  return resultEnd;
+}
+
+function writeWorkOutcomeV3Failed(target: wire.Slab, start: number, value: WorkOutcomeFailed): number {
+  const problem = value.problem;
+  const problemEnd = wire.writeString(target, start + 2, problem, ".problem", start);
+  const problemLength = problemEnd - (start + 2);
+  if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
+  if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
+  target.view.setUint16(start, problemLength);
+  return problemEnd;
+}
+
+function writeTakeWork(target: wire.Slab, start: number, message: TakeWork): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "TakeWork.requestId");
+  if (requestId < 0) throw wire.outOfRange("TakeWork.requestId", start, requestId, "the smallest is 0");
+  const lowestPendingRequestId = message.lowestPendingRequestId;
+  wire.writeI53(target, start + 8, lowestPendingRequestId, "TakeWork.lowestPendingRequestId");
+  if (lowestPendingRequestId < 0) {
+    throw wire.outOfRange("TakeWork.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
+  }
+  const capability = message.capability;
+  const capabilityEnd = wire.writeString(target, start + 18, capability, "TakeWork.capability", start + 16);
+  const capabilityLength = capabilityEnd - (start + 18);
+  if (capabilityLength > 65535) {
+    throw wire.tooLarge("TakeWork.capability", start + 16, capabilityLength, "bytes", 65535);
+  }
+  target.view.setUint16(start + 16, capabilityLength);
+  const countField = message.count;
+  wire.writeU16(target, capabilityEnd, countField, "TakeWork.count");
+  return capabilityEnd + 2;
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeClientMessageV4(target: wire.Slab, message: ClientMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      return 14 + sizeMaxCapabilities(message.capabilities);
+      start = beginFrame(target, 4, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      return (
-        11 +
+      start = beginFrame(target, 4, 2,
+        17 +
         wire.stringSizeMax(message.sessionId) +
-        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen)),
       );
+      return writeContinueSessionV3(target, start, message);
     case "KeepAlive":
-      return 9;
+      start = beginFrame(target, 4, 3, 15);
+      return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      return (
-        33 +
+      start = beginFrame(target, 4, 4,
+        39 +
         wire.bytesSize(message.payload) +
         (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeClientRequestV3(target, start, message);
     case "ServerRequestAck":
-      return 9;
+      start = beginFrame(target, 4, 5, 15);
+      return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      return 2;
+      start = beginFrame(target, 4, 6, 8);
+      return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      return 1;
+      start = beginFrame(target, 4, 7, 7);
+      return start;
     case "Query":
-      return (
-        17 +
+      start = beginFrame(target, 4, 8,
+        23 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeQueryV3(target, start, message);
     case "Batch":
-      return 1 + sizeMaxClientBatchV4Items(message.items);
+      start = beginFrame(target, 4, 9, 7 + sizeMaxClientBatchV4Items(message.items));
+      return writeClientBatchV4(target, start, message);
     case "RequestTrace":
-      return 34;
+      start = beginFrame(target, 4, 10, 40);
+      return writeRequestTrace(target, start, message);
     case "Watch":
-      return (
-        13 +
+      start = beginFrame(target, 4, 11,
+        19 +
         wire.bytesSize(message.payload) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeWatch(target, start, message);
     case "WatchCredit":
-      return 7;
+      start = beginFrame(target, 4, 12, 13);
+      return writeWatchCredit(target, start, message);
     case "Unwatch":
-      return 5;
+      start = beginFrame(target, 4, 13, 11);
+      return writeUnwatch(target, start, message);
     case "FinishWork":
-      return (
-        31 +
+      start = beginFrame(target, 4, 14,
+        37 +
         sizeMaxWorkOutcomeV4(message.outcome) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeFinishWorkV4(target, start, message);
     case "TakeWork":
-      return 21 + wire.stringSizeMax(message.capability);
+      start = beginFrame(target, 4, 15, 27 + wire.stringSizeMax(message.capability));
+      return writeTakeWork(target, start, message);
     case "GroupWatches":
-      return 1;
+      start = beginFrame(target, 4, 16, 7);
+      return start;
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
   }
 }
 
@@ -467,7 +1145,7 @@ function sizeMaxClientBatchV4Items(value: ReadonlyArray<ClientMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerClientMessageV4(message: ClientMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -542,66 +1220,262 @@ function sizeMaxWorkOutcomeV4(value: WorkOutcome): number {
   }
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxClientMessageV5(message: ClientMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeClientBatchV4(target: wire.Slab, start: number, message: ClientBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeClientBatchV4Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeClientBatchV4Items(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<ClientMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ClientMessage;
+      const elementEnd = writeInnerClientMessageV4(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerClientMessageV4(target: wire.Slab, start: number, message: ClientMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
+    switch (message.type) {
+      case "CreateSession":
+        target.bytes[start] = 1;
+        return writeCreateSessionV2(target, start + 1, message);
+      case "ContinueSession":
+        target.bytes[start] = 2;
+        return writeContinueSessionV3(target, start + 1, message);
+      case "KeepAlive":
+        target.bytes[start] = 3;
+        return writeKeepAlive(target, start + 1, message);
+      case "ClientRequest":
+        target.bytes[start] = 4;
+        return writeClientRequestV3(target, start + 1, message);
+      case "ServerRequestAck":
+        target.bytes[start] = 5;
+        return writeServerRequestAck(target, start + 1, message);
+      case "CloseSession":
+        target.bytes[start] = 6;
+        return writeCloseSession(target, start + 1, message);
+      case "ConnectionClosed":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Query":
+        target.bytes[start] = 8;
+        return writeQueryV3(target, start + 1, message);
+      case "RequestTrace":
+        target.bytes[start] = 10;
+        return writeRequestTrace(target, start + 1, message);
+      case "Watch":
+        target.bytes[start] = 11;
+        return writeWatch(target, start + 1, message);
+      case "WatchCredit":
+        target.bytes[start] = 12;
+        return writeWatchCredit(target, start + 1, message);
+      case "Unwatch":
+        target.bytes[start] = 13;
+        return writeUnwatch(target, start + 1, message);
+      case "FinishWork":
+        target.bytes[start] = 14;
+        return writeFinishWorkV4(target, start + 1, message);
+      case "TakeWork":
+        target.bytes[start] = 15;
+        return writeTakeWork(target, start + 1, message);
+      case "GroupWatches":
+        target.bytes[start] = 16;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeFinishWorkV4(target: wire.Slab, start: number, message: FinishWork): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "FinishWork.requestId");
+  if (requestId < 0) throw wire.outOfRange("FinishWork.requestId", start, requestId, "the smallest is 0");
+  const lowestPendingRequestId = message.lowestPendingRequestId;
+  wire.writeI53(target, start + 8, lowestPendingRequestId, "FinishWork.lowestPendingRequestId");
+  if (lowestPendingRequestId < 0) {
+    throw wire.outOfRange("FinishWork.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
+  }
+  const workId = message.workId;
+  wire.writeU53(target, start + 16, workId, "FinishWork.workId");
+  const attempt = message.attempt;
+  wire.writeU32(target, start + 24, attempt, "FinishWork.attempt");
+  if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
+  const outcome = message.outcome;
+  const outcomeEnd = writeWorkOutcomeV4(target, start + 28, outcome, "FinishWork.outcome");
+  const caller = message.caller;
+  target.bytes[outcomeEnd] = caller === undefined ? 0 : 1;
+  let callerEnd = outcomeEnd + 1;
+  if (caller !== undefined) {
+    const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
+    const callerLength = callerEndField - (outcomeEnd + 2);
+    if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
+    target.bytes[outcomeEnd + 1] = callerLength;
+    callerEnd = callerEndField;
+  }
+  return callerEnd;
+}
+
+function writeWorkOutcomeV4(target: wire.Slab, start: number, value: WorkOutcome, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a WorkOutcome");
+  try {
+    switch (value.type) {
+      case "Done":
+        target.bytes[start] = 1;
+        return writeWorkOutcomeV4Done(target, start + 1, value);
+      case "Failed":
+        target.bytes[start] = 2;
+        return writeWorkOutcomeV4Failed(target, start + 1, value);
+      case "Returned":
+        target.bytes[start] = 3;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeWorkOutcomeV4Done(target: wire.Slab, start: number, value: WorkOutcomeDone): number {
+  const result = value.result;
+  const resultEnd = wire.writeBytes(target, start + 4, result, ".result", start);
+  const resultLength = resultEnd - (start + 4);
+  if (resultLength > 2147483647) throw wire.tooLarge(".result", start, resultLength, "bytes", 2147483647);
+  wire.setU32(target, start, resultLength);
+  return resultEnd;
+}
+
+function writeWorkOutcomeV4Failed(target: wire.Slab, start: number, value: WorkOutcomeFailed): number {
+  const problem = value.problem;
+  const problemEnd = wire.writeString(target, start + 2, problem, ".problem", start);
+  const problemLength = problemEnd - (start + 2);
+  if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
+  if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
+  target.view.setUint16(start, problemLength);
+  const cause = value.cause;
+  target.bytes[problemEnd] = cause === undefined ? 0 : 1;
+  let causeEnd = problemEnd + 1;
+  if (cause !== undefined) {
+    target.bytes[problemEnd + 1] = tagOfFailureCause(cause, ".cause", problemEnd + 1);
+    causeEnd = problemEnd + 2;
+  }
+  return causeEnd;
+}
+
+function tagOfFailureCause(value: FailureCause, path: string, offset: number): number {
+  switch (value) {
+    case "Handler":
+      return 1;
+    case "Version":
+      return 2;
+    default:
+      throw wire.invalidValue(path, offset, value, "a value of FailureCause");
+  }
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeClientMessageV5(target: wire.Slab, message: ClientMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      return 14 + sizeMaxCapabilities(message.capabilities);
+      start = beginFrame(target, 5, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      return (
-        11 +
+      start = beginFrame(target, 5, 2,
+        17 +
         wire.stringSizeMax(message.sessionId) +
-        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen)),
       );
+      return writeContinueSessionV3(target, start, message);
     case "KeepAlive":
-      return 9;
+      start = beginFrame(target, 5, 3, 15);
+      return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      return (
-        33 +
+      start = beginFrame(target, 5, 4,
+        39 +
         wire.bytesSize(message.payload) +
         (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeClientRequestV3(target, start, message);
     case "ServerRequestAck":
-      return 9;
+      start = beginFrame(target, 5, 5, 15);
+      return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      return 2;
+      start = beginFrame(target, 5, 6, 8);
+      return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      return 1;
+      start = beginFrame(target, 5, 7, 7);
+      return start;
     case "Query":
-      return (
-        17 +
+      start = beginFrame(target, 5, 8,
+        23 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeQueryV3(target, start, message);
     case "Batch":
-      return 1 + sizeMaxClientBatchV5Items(message.items);
+      start = beginFrame(target, 5, 9, 7 + sizeMaxClientBatchV5Items(message.items));
+      return writeClientBatchV5(target, start, message);
     case "RequestTrace":
-      return 34;
+      start = beginFrame(target, 5, 10, 40);
+      return writeRequestTrace(target, start, message);
     case "Watch":
-      return (
-        13 +
+      start = beginFrame(target, 5, 11,
+        19 +
         wire.bytesSize(message.payload) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeWatch(target, start, message);
     case "WatchCredit":
-      return 7;
+      start = beginFrame(target, 5, 12, 13);
+      return writeWatchCredit(target, start, message);
     case "Unwatch":
-      return 5;
+      start = beginFrame(target, 5, 13, 11);
+      return writeUnwatch(target, start, message);
     case "FinishWork":
-      return (
-        31 +
+      start = beginFrame(target, 5, 14,
+        37 +
         sizeMaxWorkOutcomeV4(message.outcome) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeFinishWorkV4(target, start, message);
     case "TakeWork":
-      return 21 + wire.stringSizeMax(message.capability);
+      start = beginFrame(target, 5, 15, 27 + wire.stringSizeMax(message.capability));
+      return writeTakeWork(target, start, message);
     case "GroupWatches":
-      return 1;
+      start = beginFrame(target, 5, 16, 7);
+      return start;
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
   }
 }
 
@@ -612,7 +1486,7 @@ function sizeMaxClientBatchV5Items(value: ReadonlyArray<ClientMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerClientMessageV5(message: ClientMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -673,66 +1547,175 @@ function sizeMaxInnerClientMessageV5(message: ClientMessage): number {
   }
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxClientMessageV6(message: ClientMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeClientBatchV5(target: wire.Slab, start: number, message: ClientBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeClientBatchV5Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeClientBatchV5Items(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<ClientMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ClientMessage;
+      const elementEnd = writeInnerClientMessageV5(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerClientMessageV5(target: wire.Slab, start: number, message: ClientMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
+    switch (message.type) {
+      case "CreateSession":
+        target.bytes[start] = 1;
+        return writeCreateSessionV2(target, start + 1, message);
+      case "ContinueSession":
+        target.bytes[start] = 2;
+        return writeContinueSessionV3(target, start + 1, message);
+      case "KeepAlive":
+        target.bytes[start] = 3;
+        return writeKeepAlive(target, start + 1, message);
+      case "ClientRequest":
+        target.bytes[start] = 4;
+        return writeClientRequestV3(target, start + 1, message);
+      case "ServerRequestAck":
+        target.bytes[start] = 5;
+        return writeServerRequestAck(target, start + 1, message);
+      case "CloseSession":
+        target.bytes[start] = 6;
+        return writeCloseSession(target, start + 1, message);
+      case "ConnectionClosed":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Query":
+        target.bytes[start] = 8;
+        return writeQueryV3(target, start + 1, message);
+      case "RequestTrace":
+        target.bytes[start] = 10;
+        return writeRequestTrace(target, start + 1, message);
+      case "Watch":
+        target.bytes[start] = 11;
+        return writeWatch(target, start + 1, message);
+      case "WatchCredit":
+        target.bytes[start] = 12;
+        return writeWatchCredit(target, start + 1, message);
+      case "Unwatch":
+        target.bytes[start] = 13;
+        return writeUnwatch(target, start + 1, message);
+      case "FinishWork":
+        target.bytes[start] = 14;
+        return writeFinishWorkV4(target, start + 1, message);
+      case "TakeWork":
+        target.bytes[start] = 15;
+        return writeTakeWork(target, start + 1, message);
+      case "GroupWatches":
+        target.bytes[start] = 16;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeClientMessageV6(target: wire.Slab, message: ClientMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      return 14 + sizeMaxCapabilities(message.capabilities);
+      start = beginFrame(target, 6, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      return (
-        11 +
+      start = beginFrame(target, 6, 2,
+        17 +
         wire.stringSizeMax(message.sessionId) +
-        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen)),
       );
+      return writeContinueSessionV3(target, start, message);
     case "KeepAlive":
-      return 9;
+      start = beginFrame(target, 6, 3, 15);
+      return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      return (
-        33 +
+      start = beginFrame(target, 6, 4,
+        39 +
         wire.bytesSize(message.payload) +
         (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeClientRequestV3(target, start, message);
     case "ServerRequestAck":
-      return 9;
+      start = beginFrame(target, 6, 5, 15);
+      return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      return 2;
+      start = beginFrame(target, 6, 6, 8);
+      return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      return 1;
+      start = beginFrame(target, 6, 7, 7);
+      return start;
     case "Query":
-      return (
-        17 +
+      start = beginFrame(target, 6, 8,
+        23 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeQueryV3(target, start, message);
     case "Batch":
-      return 1 + sizeMaxClientBatchV6Items(message.items);
+      start = beginFrame(target, 6, 9, 7 + sizeMaxClientBatchV6Items(message.items));
+      return writeClientBatchV6(target, start, message);
     case "RequestTrace":
-      return 34;
+      start = beginFrame(target, 6, 10, 40);
+      return writeRequestTrace(target, start, message);
     case "Watch":
-      return (
-        13 +
+      start = beginFrame(target, 6, 11,
+        19 +
         wire.bytesSize(message.payload) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeWatch(target, start, message);
     case "WatchCredit":
-      return 7;
+      start = beginFrame(target, 6, 12, 13);
+      return writeWatchCredit(target, start, message);
     case "Unwatch":
-      return 5;
+      start = beginFrame(target, 6, 13, 11);
+      return writeUnwatch(target, start, message);
     case "FinishWork":
-      return (
-        31 +
+      start = beginFrame(target, 6, 14,
+        37 +
         sizeMaxWorkOutcomeV6(message.outcome) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeFinishWorkV6(target, start, message);
     case "TakeWork":
-      return 21 + wire.stringSizeMax(message.capability);
+      start = beginFrame(target, 6, 15, 27 + wire.stringSizeMax(message.capability));
+      return writeTakeWork(target, start, message);
     case "GroupWatches":
-      return 1;
+      start = beginFrame(target, 6, 16, 7);
+      return start;
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
   }
 }
 
@@ -743,7 +1726,7 @@ function sizeMaxClientBatchV6Items(value: ReadonlyArray<ClientMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerClientMessageV6(message: ClientMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -818,66 +1801,258 @@ function sizeMaxWorkOutcomeV6(value: WorkOutcome): number {
   }
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxClientMessageV7(message: ClientMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeClientBatchV6(target: wire.Slab, start: number, message: ClientBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeClientBatchV6Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeClientBatchV6Items(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<ClientMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ClientMessage;
+      const elementEnd = writeInnerClientMessageV6(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerClientMessageV6(target: wire.Slab, start: number, message: ClientMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
+    switch (message.type) {
+      case "CreateSession":
+        target.bytes[start] = 1;
+        return writeCreateSessionV2(target, start + 1, message);
+      case "ContinueSession":
+        target.bytes[start] = 2;
+        return writeContinueSessionV3(target, start + 1, message);
+      case "KeepAlive":
+        target.bytes[start] = 3;
+        return writeKeepAlive(target, start + 1, message);
+      case "ClientRequest":
+        target.bytes[start] = 4;
+        return writeClientRequestV3(target, start + 1, message);
+      case "ServerRequestAck":
+        target.bytes[start] = 5;
+        return writeServerRequestAck(target, start + 1, message);
+      case "CloseSession":
+        target.bytes[start] = 6;
+        return writeCloseSession(target, start + 1, message);
+      case "ConnectionClosed":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Query":
+        target.bytes[start] = 8;
+        return writeQueryV3(target, start + 1, message);
+      case "RequestTrace":
+        target.bytes[start] = 10;
+        return writeRequestTrace(target, start + 1, message);
+      case "Watch":
+        target.bytes[start] = 11;
+        return writeWatch(target, start + 1, message);
+      case "WatchCredit":
+        target.bytes[start] = 12;
+        return writeWatchCredit(target, start + 1, message);
+      case "Unwatch":
+        target.bytes[start] = 13;
+        return writeUnwatch(target, start + 1, message);
+      case "FinishWork":
+        target.bytes[start] = 14;
+        return writeFinishWorkV6(target, start + 1, message);
+      case "TakeWork":
+        target.bytes[start] = 15;
+        return writeTakeWork(target, start + 1, message);
+      case "GroupWatches":
+        target.bytes[start] = 16;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeFinishWorkV6(target: wire.Slab, start: number, message: FinishWork): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "FinishWork.requestId");
+  if (requestId < 0) throw wire.outOfRange("FinishWork.requestId", start, requestId, "the smallest is 0");
+  const lowestPendingRequestId = message.lowestPendingRequestId;
+  wire.writeI53(target, start + 8, lowestPendingRequestId, "FinishWork.lowestPendingRequestId");
+  if (lowestPendingRequestId < 0) {
+    throw wire.outOfRange("FinishWork.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
+  }
+  const workId = message.workId;
+  wire.writeU53(target, start + 16, workId, "FinishWork.workId");
+  const attempt = message.attempt;
+  wire.writeU32(target, start + 24, attempt, "FinishWork.attempt");
+  if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
+  const outcome = message.outcome;
+  const outcomeEnd = writeWorkOutcomeV6(target, start + 28, outcome, "FinishWork.outcome");
+  const caller = message.caller;
+  target.bytes[outcomeEnd] = caller === undefined ? 0 : 1;
+  let callerEnd = outcomeEnd + 1;
+  if (caller !== undefined) {
+    const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
+    const callerLength = callerEndField - (outcomeEnd + 2);
+    if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
+    target.bytes[outcomeEnd + 1] = callerLength;
+    callerEnd = callerEndField;
+  }
+  return callerEnd;
+}
+
+function writeWorkOutcomeV6(target: wire.Slab, start: number, value: WorkOutcome, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a WorkOutcome");
+  try {
+    switch (value.type) {
+      case "Done":
+        target.bytes[start] = 1;
+        return writeWorkOutcomeV6Done(target, start + 1, value);
+      case "Failed":
+        target.bytes[start] = 2;
+        return writeWorkOutcomeV6Failed(target, start + 1, value);
+      case "Returned":
+        target.bytes[start] = 3;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeWorkOutcomeV6Done(target: wire.Slab, start: number, value: WorkOutcomeDone): number {
+  const result = value.result;
+  const resultEnd = wire.writeBytes(target, start + 4, result, ".result", start);
+  const resultLength = resultEnd - (start + 4);
+  if (resultLength > 2147483647) throw wire.tooLarge(".result", start, resultLength, "bytes", 2147483647);
+  wire.setU32(target, start, resultLength);
+  return resultEnd;
+}
+
+function writeWorkOutcomeV6Failed(target: wire.Slab, start: number, value: WorkOutcomeFailed): number {
+  const problem = value.problem;
+  const problemEnd = wire.writeString(target, start + 2, problem, ".problem", start);
+  const problemLength = problemEnd - (start + 2);
+  if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
+  if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
+  target.view.setUint16(start, problemLength);
+  const cause = value.cause;
+  target.bytes[problemEnd] = cause === undefined ? 0 : 1;
+  let causeEnd = problemEnd + 1;
+  if (cause !== undefined) {
+    target.bytes[problemEnd + 1] = tagOfFailureCause(cause, ".cause", problemEnd + 1);
+    causeEnd = problemEnd + 2;
+  }
+  const isResultInvalid = value.isResultInvalid;
+  target.bytes[causeEnd] = isResultInvalid === undefined ? 0 : 1;
+  let isResultInvalidEnd = causeEnd + 1;
+  if (isResultInvalid !== undefined) {
+    wire.writeBool(target, causeEnd + 1, isResultInvalid, ".isResultInvalid");
+    isResultInvalidEnd = causeEnd + 2;
+  }
+  return isResultInvalidEnd;
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeClientMessageV7(target: wire.Slab, message: ClientMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      return 14 + sizeMaxCapabilities(message.capabilities);
+      start = beginFrame(target, 7, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      return (
-        11 +
+      start = beginFrame(target, 7, 2,
+        17 +
         wire.stringSizeMax(message.sessionId) +
-        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen))
+        (message.seen === undefined ? 0 : sizeMaxPosition(message.seen)),
       );
+      return writeContinueSessionV3(target, start, message);
     case "KeepAlive":
-      return 9;
+      start = beginFrame(target, 7, 3, 15);
+      return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      return (
-        33 +
+      start = beginFrame(target, 7, 4,
+        39 +
         wire.bytesSize(message.payload) +
         (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeClientRequestV3(target, start, message);
     case "ServerRequestAck":
-      return 9;
+      start = beginFrame(target, 7, 5, 15);
+      return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      return 2;
+      start = beginFrame(target, 7, 6, 8);
+      return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      return 1;
+      start = beginFrame(target, 7, 7, 7);
+      return start;
     case "Query":
-      return (
-        17 +
+      start = beginFrame(target, 7, 8,
+        23 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeQueryV3(target, start, message);
     case "Batch":
-      return 1 + sizeMaxClientBatchV7Items(message.items);
+      start = beginFrame(target, 7, 9, 7 + sizeMaxClientBatchV7Items(message.items));
+      return writeClientBatchV7(target, start, message);
     case "RequestTrace":
-      return 34;
+      start = beginFrame(target, 7, 10, 40);
+      return writeRequestTrace(target, start, message);
     case "Watch":
-      return (
-        13 +
+      start = beginFrame(target, 7, 11,
+        19 +
         wire.bytesSize(message.payload) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeWatch(target, start, message);
     case "WatchCredit":
-      return 7;
+      start = beginFrame(target, 7, 12, 13);
+      return writeWatchCredit(target, start, message);
     case "Unwatch":
-      return 5;
+      start = beginFrame(target, 7, 13, 11);
+      return writeUnwatch(target, start, message);
     case "FinishWork":
-      return (
-        31 +
+      start = beginFrame(target, 7, 14,
+        37 +
         sizeMaxWorkOutcomeV6(message.outcome) +
-        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller))
+        (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
+      return writeFinishWorkV6(target, start, message);
     case "TakeWork":
-      return 21 + wire.stringSizeMax(message.capability);
+      start = beginFrame(target, 7, 15, 27 + wire.stringSizeMax(message.capability));
+      return writeTakeWork(target, start, message);
     case "GroupWatches":
-      return 1;
+      start = beginFrame(target, 7, 16, 7);
+      return start;
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
   }
 }
 
@@ -888,7 +2063,7 @@ function sizeMaxClientBatchV7Items(value: ReadonlyArray<ClientMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerClientMessageV7(message: ClientMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -949,1465 +2124,14 @@ function sizeMaxInnerClientMessageV7(message: ClientMessage): number {
   }
 }
 
-function writeClientFrame(
-  target: wire.Target,
-  start: number,
-  message: ClientMessage,
-  version: ProtocolVersion,
-): number {
-  wire.setU32(target, start, 0x7a726166);
-  target.bytes[start + 4] = 0x74;
-  switch (version) {
-    case 1:
-      target.bytes[start + 5] = 1;
-      return writeClientMessageV1(target, start + 6, message);
-    case 2:
-      target.bytes[start + 5] = 2;
-      return writeClientMessageV2(target, start + 6, message);
-    case 3:
-      target.bytes[start + 5] = 3;
-      return writeClientMessageV3(target, start + 6, message);
-    case 4:
-      target.bytes[start + 5] = 4;
-      return writeClientMessageV4(target, start + 6, message);
-    case 5:
-      target.bytes[start + 5] = 5;
-      return writeClientMessageV5(target, start + 6, message);
-    case 6:
-      target.bytes[start + 5] = 6;
-      return writeClientMessageV6(target, start + 6, message);
-    case 7:
-      target.bytes[start + 5] = 7;
-      return writeClientMessageV7(target, start + 6, message);
-    default:
-      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5, 6, 7");
-  }
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeClientMessageV1(target: wire.Target, start: number, message: ClientMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
-  switch (message.type) {
-    case "CreateSession":
-      target.bytes[start] = 1;
-      return writeCreateSessionV1(target, start + 1, message);
-    case "ContinueSession":
-      target.bytes[start] = 2;
-      return writeContinueSessionV1(target, start + 1, message);
-    case "KeepAlive":
-      target.bytes[start] = 3;
-      return writeKeepAlive(target, start + 1, message);
-    case "ClientRequest":
-      target.bytes[start] = 4;
-      return writeClientRequestV1(target, start + 1, message);
-    case "ServerRequestAck":
-      target.bytes[start] = 5;
-      return writeServerRequestAck(target, start + 1, message);
-    case "CloseSession":
-      target.bytes[start] = 6;
-      return writeCloseSession(target, start + 1, message);
-    case "ConnectionClosed":
-      target.bytes[start] = 7;
-      return start + 1;
-    case "Query":
-      target.bytes[start] = 8;
-      return writeQueryV1(target, start + 1, message);
-    case "Batch":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "RequestTrace":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "Watch":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "WatchCredit":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "Unwatch":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "FinishWork":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "TakeWork":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "GroupWatches":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
-  }
-}
-
-function writeCreateSessionV1(target: wire.Target, start: number, message: CreateSession): number {
-  const capabilities = message.capabilities;
-  const capabilitiesEnd = writeCapabilities(target, start, capabilities, "CreateSession.capabilities");
-  const nonce = message.nonce;
-  wire.writeI64(target, capabilitiesEnd, nonce, "CreateSession.nonce");
-  if (nonce === 0n) throw wire.outOfRange("CreateSession.nonce", capabilitiesEnd, nonce, "which is not allowed");
-  return capabilitiesEnd + 8;
-}
-
-function writeCapabilities(target: wire.Target, start: number, value: Capabilities, path: string): number {
-  if (!wire.isRecord(value)) throw wire.invalidValue(path, start, value, "an object with entries");
-  let offset = start + 2;
-  let count = 0;
-  let key: string | undefined;
-  try {
-    for (const entryKey in value) {
-      if (!wire.hasOwn(value, entryKey)) continue;
-      const entryValue = value[entryKey] as string;
-      key = entryKey;
-      const entryKeyEnd = wire.writeString(target, offset + 2, entryKey, "", offset);
-      const entryKeyLength = entryKeyEnd - (offset + 2);
-      if (entryKeyLength > 65535) throw wire.tooLarge("", offset, entryKeyLength, "bytes", 65535);
-      target.view.setUint16(offset, entryKeyLength);
-      const entryValueEnd = wire.writeString(target, entryKeyEnd + 2, entryValue, "", entryKeyEnd);
-      const entryValueLength = entryValueEnd - (entryKeyEnd + 2);
-      if (entryValueLength > 65535) throw wire.tooLarge("", entryKeyEnd, entryValueLength, "bytes", 65535);
-      target.view.setUint16(entryKeyEnd, entryValueLength);
-      offset = entryValueEnd;
-      count++;
-    }
-  } catch (error) {
-    count = Object.keys(value).length;
-    if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-    if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-    throw wire.within(error, wire.entryPath(path, key, count));
-  }
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  return offset;
-}
-
-function writeContinueSessionV1(target: wire.Target, start: number, message: ContinueSession): number {
-  if (message.seen !== undefined) throw wire.notInVersion("ContinueSession.seen", start, message.seen, 1);
-  const sessionId = message.sessionId;
-  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "ContinueSession.sessionId", start);
-  const sessionIdLength = sessionIdEnd - (start + 1);
-  if (sessionIdLength > 255) throw wire.tooLarge("ContinueSession.sessionId", start, sessionIdLength, "bytes", 255);
-  if (sessionIdLength < 1) {
-    throw wire.lengthOutOfRange("ContinueSession.sessionId", start, sessionIdLength, "the smallest is 1");
-  }
-  target.bytes[start] = sessionIdLength;
-  const nonce = message.nonce;
-  wire.writeI64(target, sessionIdEnd, nonce, "ContinueSession.nonce");
-  if (nonce === 0n) throw wire.outOfRange("ContinueSession.nonce", sessionIdEnd, nonce, "which is not allowed");
-  return sessionIdEnd + 8;
-}
-
-function writeKeepAlive(target: wire.Target, start: number, message: KeepAlive): number {
-  const timestamp = message.timestamp;
-  wire.writeI53(target, start, timestamp, "KeepAlive.timestamp");
-  return start + 8;
-}
-
-function writeClientRequestV1(target: wire.Target, start: number, message: ClientRequest): number {
-  if (message.idempotencyKey !== undefined) {
-    throw wire.notInVersion("ClientRequest.idempotencyKey", start, message.idempotencyKey, 1);
-  }
-  if (message.caller !== undefined) throw wire.notInVersion("ClientRequest.caller", start, message.caller, 1);
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "ClientRequest.requestId");
-  if (requestId < 0) throw wire.outOfRange("ClientRequest.requestId", start, requestId, "the smallest is 0");
-  const lowestPendingRequestId = message.lowestPendingRequestId;
-  wire.writeI53(target, start + 8, lowestPendingRequestId, "ClientRequest.lowestPendingRequestId");
-  if (lowestPendingRequestId < 0) {
-    throw wire.outOfRange("ClientRequest.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
-  }
-  const payload = message.payload;
-  const payloadEnd = wire.writeBytes(target, start + 20, payload, "ClientRequest.payload", start + 16);
-  const payloadLength = payloadEnd - (start + 20);
-  if (payloadLength > 2147483647) {
-    throw wire.tooLarge("ClientRequest.payload", start + 16, payloadLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, start + 16, payloadLength);
-  const createdAt = message.createdAt;
-  wire.writeI53(target, payloadEnd, createdAt, "ClientRequest.createdAt");
-  return payloadEnd + 8;
-}
-
-function writeServerRequestAck(target: wire.Target, start: number, message: ServerRequestAck): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "ServerRequestAck.requestId");
-  if (requestId < 0) throw wire.outOfRange("ServerRequestAck.requestId", start, requestId, "the smallest is 0");
-  return start + 8;
-}
-
-function writeCloseSession(target: wire.Target, start: number, message: CloseSession): number {
-  const reason = message.reason;
-  target.bytes[start] = tagOfCloseReason(reason, "CloseSession.reason", start);
-  return start + 1;
-}
-
-function tagOfCloseReason(value: CloseReason, path: string, offset: number): number {
-  switch (value) {
-    case "ClientShutdown":
-      return 1;
-    default:
-      throw wire.invalidValue(path, offset, value, "a value of CloseReason");
-  }
-}
-
-function writeQueryV1(target: wire.Target, start: number, message: Query): number {
-  if (message.caller !== undefined) throw wire.notInVersion("Query.caller", start, message.caller, 1);
-  const correlationId = message.correlationId;
-  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "Query.correlationId", start);
-  const correlationIdLength = correlationIdEnd - (start + 2);
-  if (correlationIdLength > 65535) {
-    throw wire.tooLarge("Query.correlationId", start, correlationIdLength, "bytes", 65535);
-  }
-  if (correlationIdLength < 1) {
-    throw wire.lengthOutOfRange("Query.correlationId", start, correlationIdLength, "the smallest is 1");
-  }
-  target.view.setUint16(start, correlationIdLength);
-  const payload = message.payload;
-  const payloadEnd = wire.writeBytes(target, correlationIdEnd + 4, payload, "Query.payload", correlationIdEnd);
-  const payloadLength = payloadEnd - (correlationIdEnd + 4);
-  if (payloadLength > 2147483647) {
-    throw wire.tooLarge("Query.payload", correlationIdEnd, payloadLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, correlationIdEnd, payloadLength);
-  const createdAt = message.createdAt;
-  wire.writeI53(target, payloadEnd, createdAt, "Query.createdAt");
-  return payloadEnd + 8;
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeClientMessageV2(target: wire.Target, start: number, message: ClientMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
-  switch (message.type) {
-    case "CreateSession":
-      target.bytes[start] = 1;
-      return writeCreateSessionV2(target, start + 1, message);
-    case "ContinueSession":
-      target.bytes[start] = 2;
-      return writeContinueSessionV1(target, start + 1, message);
-    case "KeepAlive":
-      target.bytes[start] = 3;
-      return writeKeepAlive(target, start + 1, message);
-    case "ClientRequest":
-      target.bytes[start] = 4;
-      return writeClientRequestV1(target, start + 1, message);
-    case "ServerRequestAck":
-      target.bytes[start] = 5;
-      return writeServerRequestAck(target, start + 1, message);
-    case "CloseSession":
-      target.bytes[start] = 6;
-      return writeCloseSession(target, start + 1, message);
-    case "ConnectionClosed":
-      target.bytes[start] = 7;
-      return start + 1;
-    case "Query":
-      target.bytes[start] = 8;
-      return writeQueryV1(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 9;
-      return writeClientBatchV2(target, start + 1, message);
-    case "RequestTrace":
-      target.bytes[start] = 10;
-      return writeRequestTrace(target, start + 1, message);
-    case "Watch":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    case "WatchCredit":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    case "Unwatch":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    case "FinishWork":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    case "TakeWork":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    case "GroupWatches":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
-  }
-}
-
-function writeCreateSessionV2(target: wire.Target, start: number, message: CreateSession): number {
-  const capabilities = message.capabilities;
-  const capabilitiesEnd = writeCapabilities(target, start, capabilities, "CreateSession.capabilities");
-  const nonce = message.nonce;
-  wire.writeI64(target, capabilitiesEnd, nonce, "CreateSession.nonce");
-  if (nonce === 0n) throw wire.outOfRange("CreateSession.nonce", capabilitiesEnd, nonce, "which is not allowed");
-  const sessionTimeout = message.sessionTimeout;
-  target.bytes[capabilitiesEnd + 8] = sessionTimeout === undefined ? 0 : 1;
-  let sessionTimeoutEnd = capabilitiesEnd + 9;
-  if (sessionTimeout !== undefined) {
-    wire.writeU32(target, capabilitiesEnd + 9, sessionTimeout, "CreateSession.sessionTimeout");
-    sessionTimeoutEnd = capabilitiesEnd + 13;
-  }
-  return sessionTimeoutEnd;
-}
-
-function writeClientBatchV2(target: wire.Target, start: number, message: ClientBatch): number {
-  const itemsField = message.items;
-  const itemsEnd = writeClientBatchV2Items(target, start, itemsField, "Batch.items");
-  return itemsEnd;
-}
-
-function writeClientBatchV2Items(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<ClientMessage>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as ClientMessage;
-      const elementEnd = writeInnerClientMessageV2(target, offset + 4, item, "");
-      const elementLength = elementEnd - (offset + 4);
-      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
-      wire.setU32(target, offset, elementLength);
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerClientMessageV2(target: wire.Target, start: number, message: ClientMessage, path: string): number {
-  try {
-    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
-    switch (message.type) {
-      case "CreateSession":
-        target.bytes[start] = 1;
-        return writeCreateSessionV2(target, start + 1, message);
-      case "ContinueSession":
-        target.bytes[start] = 2;
-        return writeContinueSessionV1(target, start + 1, message);
-      case "KeepAlive":
-        target.bytes[start] = 3;
-        return writeKeepAlive(target, start + 1, message);
-      case "ClientRequest":
-        target.bytes[start] = 4;
-        return writeClientRequestV1(target, start + 1, message);
-      case "ServerRequestAck":
-        target.bytes[start] = 5;
-        return writeServerRequestAck(target, start + 1, message);
-      case "CloseSession":
-        target.bytes[start] = 6;
-        return writeCloseSession(target, start + 1, message);
-      case "ConnectionClosed":
-        target.bytes[start] = 7;
-        return start + 1;
-      case "Query":
-        target.bytes[start] = 8;
-        return writeQueryV1(target, start + 1, message);
-      case "RequestTrace":
-        target.bytes[start] = 10;
-        return writeRequestTrace(target, start + 1, message);
-      case "Watch":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      case "WatchCredit":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      case "Unwatch":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      case "FinishWork":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      case "TakeWork":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      case "GroupWatches":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeRequestTrace(target: wire.Target, start: number, message: RequestTrace): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "RequestTrace.requestId");
-  if (requestId < 0) throw wire.outOfRange("RequestTrace.requestId", start, requestId, "the smallest is 0");
-  const traceId = message.traceId;
-  wire.writeFixedBytes(target, start + 8, traceId, 16, "RequestTrace.traceId", start + 8);
-  const spanId = message.spanId;
-  wire.writeFixedBytes(target, start + 24, spanId, 8, "RequestTrace.spanId", start + 24);
-  const flags = message.flags;
-  wire.writeU8(target, start + 32, flags, "RequestTrace.flags");
-  return start + 33;
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeClientMessageV3(target: wire.Target, start: number, message: ClientMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
-  switch (message.type) {
-    case "CreateSession":
-      target.bytes[start] = 1;
-      return writeCreateSessionV2(target, start + 1, message);
-    case "ContinueSession":
-      target.bytes[start] = 2;
-      return writeContinueSessionV3(target, start + 1, message);
-    case "KeepAlive":
-      target.bytes[start] = 3;
-      return writeKeepAlive(target, start + 1, message);
-    case "ClientRequest":
-      target.bytes[start] = 4;
-      return writeClientRequestV3(target, start + 1, message);
-    case "ServerRequestAck":
-      target.bytes[start] = 5;
-      return writeServerRequestAck(target, start + 1, message);
-    case "CloseSession":
-      target.bytes[start] = 6;
-      return writeCloseSession(target, start + 1, message);
-    case "ConnectionClosed":
-      target.bytes[start] = 7;
-      return start + 1;
-    case "Query":
-      target.bytes[start] = 8;
-      return writeQueryV3(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 9;
-      return writeClientBatchV3(target, start + 1, message);
-    case "RequestTrace":
-      target.bytes[start] = 10;
-      return writeRequestTrace(target, start + 1, message);
-    case "Watch":
-      target.bytes[start] = 11;
-      return writeWatch(target, start + 1, message);
-    case "WatchCredit":
-      target.bytes[start] = 12;
-      return writeWatchCredit(target, start + 1, message);
-    case "Unwatch":
-      target.bytes[start] = 13;
-      return writeUnwatch(target, start + 1, message);
-    case "FinishWork":
-      target.bytes[start] = 14;
-      return writeFinishWorkV3(target, start + 1, message);
-    case "TakeWork":
-      target.bytes[start] = 15;
-      return writeTakeWork(target, start + 1, message);
-    case "GroupWatches":
-      throw wire.notInVersion("message.type", start, message.type, 3);
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
-  }
-}
-
-function writeContinueSessionV3(target: wire.Target, start: number, message: ContinueSession): number {
-  const sessionId = message.sessionId;
-  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "ContinueSession.sessionId", start);
-  const sessionIdLength = sessionIdEnd - (start + 1);
-  if (sessionIdLength > 255) throw wire.tooLarge("ContinueSession.sessionId", start, sessionIdLength, "bytes", 255);
-  if (sessionIdLength < 1) {
-    throw wire.lengthOutOfRange("ContinueSession.sessionId", start, sessionIdLength, "the smallest is 1");
-  }
-  target.bytes[start] = sessionIdLength;
-  const nonce = message.nonce;
-  wire.writeI64(target, sessionIdEnd, nonce, "ContinueSession.nonce");
-  if (nonce === 0n) throw wire.outOfRange("ContinueSession.nonce", sessionIdEnd, nonce, "which is not allowed");
-  const seen = message.seen;
-  target.bytes[sessionIdEnd + 8] = seen === undefined ? 0 : 1;
-  let seenEnd = sessionIdEnd + 9;
-  if (seen !== undefined) {
-    const seenEndField = writePosition(target, sessionIdEnd + 9, seen, "ContinueSession.seen");
-    seenEnd = seenEndField;
-  }
-  return seenEnd;
-}
-
-function writePosition(target: wire.Target, start: number, value: Position, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Position");
-  try {
-    const epoch = value.epoch;
-    wire.writeU53(target, start, epoch, ".epoch");
-    const indexField = value.index;
-    wire.writeU53(target, start + 8, indexField, ".index");
-    return start + 16;
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeClientRequestV3(target: wire.Target, start: number, message: ClientRequest): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "ClientRequest.requestId");
-  if (requestId < 0) throw wire.outOfRange("ClientRequest.requestId", start, requestId, "the smallest is 0");
-  const lowestPendingRequestId = message.lowestPendingRequestId;
-  wire.writeI53(target, start + 8, lowestPendingRequestId, "ClientRequest.lowestPendingRequestId");
-  if (lowestPendingRequestId < 0) {
-    throw wire.outOfRange("ClientRequest.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
-  }
-  const payload = message.payload;
-  const payloadEnd = wire.writeBytes(target, start + 20, payload, "ClientRequest.payload", start + 16);
-  const payloadLength = payloadEnd - (start + 20);
-  if (payloadLength > 2147483647) {
-    throw wire.tooLarge("ClientRequest.payload", start + 16, payloadLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, start + 16, payloadLength);
-  const createdAt = message.createdAt;
-  wire.writeI53(target, payloadEnd, createdAt, "ClientRequest.createdAt");
-  const idempotencyKey = message.idempotencyKey;
-  target.bytes[payloadEnd + 8] = idempotencyKey === undefined ? 0 : 1;
-  let idempotencyKeyEnd = payloadEnd + 9;
-  if (idempotencyKey !== undefined) {
-    const idempotencyKeyEndField = wire.writeString(target, payloadEnd + 10, idempotencyKey, "ClientRequest.idempotencyKey", payloadEnd + 9);
-    const idempotencyKeyLength = idempotencyKeyEndField - (payloadEnd + 10);
-    if (idempotencyKeyLength > 255) {
-      throw wire.tooLarge("ClientRequest.idempotencyKey", payloadEnd + 9, idempotencyKeyLength, "bytes", 255);
-    }
-    if (idempotencyKeyLength < 1) {
-      throw wire.lengthOutOfRange("ClientRequest.idempotencyKey", payloadEnd + 9, idempotencyKeyLength, "the smallest is 1");
-    }
-    target.bytes[payloadEnd + 9] = idempotencyKeyLength;
-    idempotencyKeyEnd = idempotencyKeyEndField;
-  }
-  const caller = message.caller;
-  target.bytes[idempotencyKeyEnd] = caller === undefined ? 0 : 1;
-  let callerEnd = idempotencyKeyEnd + 1;
-  if (caller !== undefined) {
-    const callerEndField = wire.writeString(target, idempotencyKeyEnd + 2, caller, "ClientRequest.caller", idempotencyKeyEnd + 1);
-    const callerLength = callerEndField - (idempotencyKeyEnd + 2);
-    if (callerLength > 255) {
-      throw wire.tooLarge("ClientRequest.caller", idempotencyKeyEnd + 1, callerLength, "bytes", 255);
-    }
-    target.bytes[idempotencyKeyEnd + 1] = callerLength;
-    callerEnd = callerEndField;
-  }
-  return callerEnd;
-}
-
-function writeQueryV3(target: wire.Target, start: number, message: Query): number {
-  const correlationId = message.correlationId;
-  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "Query.correlationId", start);
-  const correlationIdLength = correlationIdEnd - (start + 2);
-  if (correlationIdLength > 65535) {
-    throw wire.tooLarge("Query.correlationId", start, correlationIdLength, "bytes", 65535);
-  }
-  if (correlationIdLength < 1) {
-    throw wire.lengthOutOfRange("Query.correlationId", start, correlationIdLength, "the smallest is 1");
-  }
-  target.view.setUint16(start, correlationIdLength);
-  const payload = message.payload;
-  const payloadEnd = wire.writeBytes(target, correlationIdEnd + 4, payload, "Query.payload", correlationIdEnd);
-  const payloadLength = payloadEnd - (correlationIdEnd + 4);
-  if (payloadLength > 2147483647) {
-    throw wire.tooLarge("Query.payload", correlationIdEnd, payloadLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, correlationIdEnd, payloadLength);
-  const createdAt = message.createdAt;
-  wire.writeI53(target, payloadEnd, createdAt, "Query.createdAt");
-  const caller = message.caller;
-  target.bytes[payloadEnd + 8] = caller === undefined ? 0 : 1;
-  let callerEnd = payloadEnd + 9;
-  if (caller !== undefined) {
-    const callerEndField = wire.writeString(target, payloadEnd + 10, caller, "Query.caller", payloadEnd + 9);
-    const callerLength = callerEndField - (payloadEnd + 10);
-    if (callerLength > 255) throw wire.tooLarge("Query.caller", payloadEnd + 9, callerLength, "bytes", 255);
-    target.bytes[payloadEnd + 9] = callerLength;
-    callerEnd = callerEndField;
-  }
-  return callerEnd;
-}
-
-function writeClientBatchV3(target: wire.Target, start: number, message: ClientBatch): number {
-  const itemsField = message.items;
-  const itemsEnd = writeClientBatchV3Items(target, start, itemsField, "Batch.items");
-  return itemsEnd;
-}
-
-function writeClientBatchV3Items(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<ClientMessage>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as ClientMessage;
-      const elementEnd = writeInnerClientMessageV3(target, offset + 4, item, "");
-      const elementLength = elementEnd - (offset + 4);
-      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
-      wire.setU32(target, offset, elementLength);
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerClientMessageV3(target: wire.Target, start: number, message: ClientMessage, path: string): number {
-  try {
-    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
-    switch (message.type) {
-      case "CreateSession":
-        target.bytes[start] = 1;
-        return writeCreateSessionV2(target, start + 1, message);
-      case "ContinueSession":
-        target.bytes[start] = 2;
-        return writeContinueSessionV3(target, start + 1, message);
-      case "KeepAlive":
-        target.bytes[start] = 3;
-        return writeKeepAlive(target, start + 1, message);
-      case "ClientRequest":
-        target.bytes[start] = 4;
-        return writeClientRequestV3(target, start + 1, message);
-      case "ServerRequestAck":
-        target.bytes[start] = 5;
-        return writeServerRequestAck(target, start + 1, message);
-      case "CloseSession":
-        target.bytes[start] = 6;
-        return writeCloseSession(target, start + 1, message);
-      case "ConnectionClosed":
-        target.bytes[start] = 7;
-        return start + 1;
-      case "Query":
-        target.bytes[start] = 8;
-        return writeQueryV3(target, start + 1, message);
-      case "RequestTrace":
-        target.bytes[start] = 10;
-        return writeRequestTrace(target, start + 1, message);
-      case "Watch":
-        target.bytes[start] = 11;
-        return writeWatch(target, start + 1, message);
-      case "WatchCredit":
-        target.bytes[start] = 12;
-        return writeWatchCredit(target, start + 1, message);
-      case "Unwatch":
-        target.bytes[start] = 13;
-        return writeUnwatch(target, start + 1, message);
-      case "FinishWork":
-        target.bytes[start] = 14;
-        return writeFinishWorkV3(target, start + 1, message);
-      case "TakeWork":
-        target.bytes[start] = 15;
-        return writeTakeWork(target, start + 1, message);
-      case "GroupWatches":
-        throw wire.notInVersion(".type", start, message.type, 3);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeWatch(target: wire.Target, start: number, message: Watch): number {
-  const watchId = message.watchId;
-  wire.writeU32(target, start, watchId, "Watch.watchId");
-  const credit = message.credit;
-  wire.writeU16(target, start + 4, credit, "Watch.credit");
-  if (credit < 1) throw wire.outOfRange("Watch.credit", start + 4, credit, "the smallest is 1");
-  const payload = message.payload;
-  const payloadEnd = wire.writeBytes(target, start + 10, payload, "Watch.payload", start + 6);
-  const payloadLength = payloadEnd - (start + 10);
-  if (payloadLength > 2147483647) throw wire.tooLarge("Watch.payload", start + 6, payloadLength, "bytes", 2147483647);
-  wire.setU32(target, start + 6, payloadLength);
-  const caller = message.caller;
-  target.bytes[payloadEnd] = caller === undefined ? 0 : 1;
-  let callerEnd = payloadEnd + 1;
-  if (caller !== undefined) {
-    const callerEndField = wire.writeString(target, payloadEnd + 2, caller, "Watch.caller", payloadEnd + 1);
-    const callerLength = callerEndField - (payloadEnd + 2);
-    if (callerLength > 255) throw wire.tooLarge("Watch.caller", payloadEnd + 1, callerLength, "bytes", 255);
-    target.bytes[payloadEnd + 1] = callerLength;
-    callerEnd = callerEndField;
-  }
-  return callerEnd;
-}
-
-function writeWatchCredit(target: wire.Target, start: number, message: WatchCredit): number {
-  const watchId = message.watchId;
-  wire.writeU32(target, start, watchId, "WatchCredit.watchId");
-  const credit = message.credit;
-  wire.writeU16(target, start + 4, credit, "WatchCredit.credit");
-  if (credit < 1) throw wire.outOfRange("WatchCredit.credit", start + 4, credit, "the smallest is 1");
-  return start + 6;
-}
-
-function writeUnwatch(target: wire.Target, start: number, message: Unwatch): number {
-  const watchId = message.watchId;
-  wire.writeU32(target, start, watchId, "Unwatch.watchId");
-  return start + 4;
-}
-
-function writeFinishWorkV3(target: wire.Target, start: number, message: FinishWork): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "FinishWork.requestId");
-  if (requestId < 0) throw wire.outOfRange("FinishWork.requestId", start, requestId, "the smallest is 0");
-  const lowestPendingRequestId = message.lowestPendingRequestId;
-  wire.writeI53(target, start + 8, lowestPendingRequestId, "FinishWork.lowestPendingRequestId");
-  if (lowestPendingRequestId < 0) {
-    throw wire.outOfRange("FinishWork.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
-  }
-  const workId = message.workId;
-  wire.writeU53(target, start + 16, workId, "FinishWork.workId");
-  const attempt = message.attempt;
-  wire.writeU32(target, start + 24, attempt, "FinishWork.attempt");
-  if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
-  const outcome = message.outcome;
-  const outcomeEnd = writeWorkOutcomeV3(target, start + 28, outcome, "FinishWork.outcome");
-  const caller = message.caller;
-  target.bytes[outcomeEnd] = caller === undefined ? 0 : 1;
-  let callerEnd = outcomeEnd + 1;
-  if (caller !== undefined) {
-    const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
-    const callerLength = callerEndField - (outcomeEnd + 2);
-    if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
-    target.bytes[outcomeEnd + 1] = callerLength;
-    callerEnd = callerEndField;
-  }
-  return callerEnd;
-}
-
-function writeWorkOutcomeV3(target: wire.Target, start: number, value: WorkOutcome, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a WorkOutcome");
-  try {
-    switch (value.type) {
-      case "Done":
-        target.bytes[start] = 1;
-        return writeWorkOutcomeV3Done(target, start + 1, value);
-      case "Failed":
-        target.bytes[start] = 2;
-        return writeWorkOutcomeV3Failed(target, start + 1, value);
-      case "Returned":
-        target.bytes[start] = 3;
-        return start + 1;
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeWorkOutcomeV3Done(target: wire.Target, start: number, value: WorkOutcomeDone): number {
-  const result = value.result;
-  const resultEnd = wire.writeBytes(target, start + 4, result, ".result", start);
-  const resultLength = resultEnd - (start + 4);
-  if (resultLength > 2147483647) throw wire.tooLarge(".result", start, resultLength, "bytes", 2147483647);
-  wire.setU32(target, start, resultLength);
-  return resultEnd;
-}
-
-function writeWorkOutcomeV3Failed(target: wire.Target, start: number, value: WorkOutcomeFailed): number {
-  const problem = value.problem;
-  const problemEnd = wire.writeString(target, start + 2, problem, ".problem", start);
-  const problemLength = problemEnd - (start + 2);
-  if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
-  if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
-  target.view.setUint16(start, problemLength);
-  return problemEnd;
-}
-
-function writeTakeWork(target: wire.Target, start: number, message: TakeWork): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "TakeWork.requestId");
-  if (requestId < 0) throw wire.outOfRange("TakeWork.requestId", start, requestId, "the smallest is 0");
-  const lowestPendingRequestId = message.lowestPendingRequestId;
-  wire.writeI53(target, start + 8, lowestPendingRequestId, "TakeWork.lowestPendingRequestId");
-  if (lowestPendingRequestId < 0) {
-    throw wire.outOfRange("TakeWork.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
-  }
-  const capability = message.capability;
-  const capabilityEnd = wire.writeString(target, start + 18, capability, "TakeWork.capability", start + 16);
-  const capabilityLength = capabilityEnd - (start + 18);
-  if (capabilityLength > 65535) {
-    throw wire.tooLarge("TakeWork.capability", start + 16, capabilityLength, "bytes", 65535);
-  }
-  target.view.setUint16(start + 16, capabilityLength);
-  const countField = message.count;
-  wire.writeU16(target, capabilityEnd, countField, "TakeWork.count");
-  return capabilityEnd + 2;
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeClientMessageV4(target: wire.Target, start: number, message: ClientMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
-  switch (message.type) {
-    case "CreateSession":
-      target.bytes[start] = 1;
-      return writeCreateSessionV2(target, start + 1, message);
-    case "ContinueSession":
-      target.bytes[start] = 2;
-      return writeContinueSessionV3(target, start + 1, message);
-    case "KeepAlive":
-      target.bytes[start] = 3;
-      return writeKeepAlive(target, start + 1, message);
-    case "ClientRequest":
-      target.bytes[start] = 4;
-      return writeClientRequestV3(target, start + 1, message);
-    case "ServerRequestAck":
-      target.bytes[start] = 5;
-      return writeServerRequestAck(target, start + 1, message);
-    case "CloseSession":
-      target.bytes[start] = 6;
-      return writeCloseSession(target, start + 1, message);
-    case "ConnectionClosed":
-      target.bytes[start] = 7;
-      return start + 1;
-    case "Query":
-      target.bytes[start] = 8;
-      return writeQueryV3(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 9;
-      return writeClientBatchV4(target, start + 1, message);
-    case "RequestTrace":
-      target.bytes[start] = 10;
-      return writeRequestTrace(target, start + 1, message);
-    case "Watch":
-      target.bytes[start] = 11;
-      return writeWatch(target, start + 1, message);
-    case "WatchCredit":
-      target.bytes[start] = 12;
-      return writeWatchCredit(target, start + 1, message);
-    case "Unwatch":
-      target.bytes[start] = 13;
-      return writeUnwatch(target, start + 1, message);
-    case "FinishWork":
-      target.bytes[start] = 14;
-      return writeFinishWorkV4(target, start + 1, message);
-    case "TakeWork":
-      target.bytes[start] = 15;
-      return writeTakeWork(target, start + 1, message);
-    case "GroupWatches":
-      target.bytes[start] = 16;
-      return start + 1;
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
-  }
-}
-
-function writeClientBatchV4(target: wire.Target, start: number, message: ClientBatch): number {
-  const itemsField = message.items;
-  const itemsEnd = writeClientBatchV4Items(target, start, itemsField, "Batch.items");
-  return itemsEnd;
-}
-
-function writeClientBatchV4Items(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<ClientMessage>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as ClientMessage;
-      const elementEnd = writeInnerClientMessageV4(target, offset + 4, item, "");
-      const elementLength = elementEnd - (offset + 4);
-      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
-      wire.setU32(target, offset, elementLength);
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerClientMessageV4(target: wire.Target, start: number, message: ClientMessage, path: string): number {
-  try {
-    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
-    switch (message.type) {
-      case "CreateSession":
-        target.bytes[start] = 1;
-        return writeCreateSessionV2(target, start + 1, message);
-      case "ContinueSession":
-        target.bytes[start] = 2;
-        return writeContinueSessionV3(target, start + 1, message);
-      case "KeepAlive":
-        target.bytes[start] = 3;
-        return writeKeepAlive(target, start + 1, message);
-      case "ClientRequest":
-        target.bytes[start] = 4;
-        return writeClientRequestV3(target, start + 1, message);
-      case "ServerRequestAck":
-        target.bytes[start] = 5;
-        return writeServerRequestAck(target, start + 1, message);
-      case "CloseSession":
-        target.bytes[start] = 6;
-        return writeCloseSession(target, start + 1, message);
-      case "ConnectionClosed":
-        target.bytes[start] = 7;
-        return start + 1;
-      case "Query":
-        target.bytes[start] = 8;
-        return writeQueryV3(target, start + 1, message);
-      case "RequestTrace":
-        target.bytes[start] = 10;
-        return writeRequestTrace(target, start + 1, message);
-      case "Watch":
-        target.bytes[start] = 11;
-        return writeWatch(target, start + 1, message);
-      case "WatchCredit":
-        target.bytes[start] = 12;
-        return writeWatchCredit(target, start + 1, message);
-      case "Unwatch":
-        target.bytes[start] = 13;
-        return writeUnwatch(target, start + 1, message);
-      case "FinishWork":
-        target.bytes[start] = 14;
-        return writeFinishWorkV4(target, start + 1, message);
-      case "TakeWork":
-        target.bytes[start] = 15;
-        return writeTakeWork(target, start + 1, message);
-      case "GroupWatches":
-        target.bytes[start] = 16;
-        return start + 1;
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeFinishWorkV4(target: wire.Target, start: number, message: FinishWork): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "FinishWork.requestId");
-  if (requestId < 0) throw wire.outOfRange("FinishWork.requestId", start, requestId, "the smallest is 0");
-  const lowestPendingRequestId = message.lowestPendingRequestId;
-  wire.writeI53(target, start + 8, lowestPendingRequestId, "FinishWork.lowestPendingRequestId");
-  if (lowestPendingRequestId < 0) {
-    throw wire.outOfRange("FinishWork.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
-  }
-  const workId = message.workId;
-  wire.writeU53(target, start + 16, workId, "FinishWork.workId");
-  const attempt = message.attempt;
-  wire.writeU32(target, start + 24, attempt, "FinishWork.attempt");
-  if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
-  const outcome = message.outcome;
-  const outcomeEnd = writeWorkOutcomeV4(target, start + 28, outcome, "FinishWork.outcome");
-  const caller = message.caller;
-  target.bytes[outcomeEnd] = caller === undefined ? 0 : 1;
-  let callerEnd = outcomeEnd + 1;
-  if (caller !== undefined) {
-    const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
-    const callerLength = callerEndField - (outcomeEnd + 2);
-    if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
-    target.bytes[outcomeEnd + 1] = callerLength;
-    callerEnd = callerEndField;
-  }
-  return callerEnd;
-}
-
-function writeWorkOutcomeV4(target: wire.Target, start: number, value: WorkOutcome, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a WorkOutcome");
-  try {
-    switch (value.type) {
-      case "Done":
-        target.bytes[start] = 1;
-        return writeWorkOutcomeV4Done(target, start + 1, value);
-      case "Failed":
-        target.bytes[start] = 2;
-        return writeWorkOutcomeV4Failed(target, start + 1, value);
-      case "Returned":
-        target.bytes[start] = 3;
-        return start + 1;
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeWorkOutcomeV4Done(target: wire.Target, start: number, value: WorkOutcomeDone): number {
-  const result = value.result;
-  const resultEnd = wire.writeBytes(target, start + 4, result, ".result", start);
-  const resultLength = resultEnd - (start + 4);
-  if (resultLength > 2147483647) throw wire.tooLarge(".result", start, resultLength, "bytes", 2147483647);
-  wire.setU32(target, start, resultLength);
-  return resultEnd;
-}
-
-function writeWorkOutcomeV4Failed(target: wire.Target, start: number, value: WorkOutcomeFailed): number {
-  const problem = value.problem;
-  const problemEnd = wire.writeString(target, start + 2, problem, ".problem", start);
-  const problemLength = problemEnd - (start + 2);
-  if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
-  if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
-  target.view.setUint16(start, problemLength);
-  const cause = value.cause;
-  target.bytes[problemEnd] = cause === undefined ? 0 : 1;
-  let causeEnd = problemEnd + 1;
-  if (cause !== undefined) {
-    target.bytes[problemEnd + 1] = tagOfFailureCause(cause, ".cause", problemEnd + 1);
-    causeEnd = problemEnd + 2;
-  }
-  return causeEnd;
-}
-
-function tagOfFailureCause(value: FailureCause, path: string, offset: number): number {
-  switch (value) {
-    case "Handler":
-      return 1;
-    case "Version":
-      return 2;
-    default:
-      throw wire.invalidValue(path, offset, value, "a value of FailureCause");
-  }
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeClientMessageV5(target: wire.Target, start: number, message: ClientMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
-  switch (message.type) {
-    case "CreateSession":
-      target.bytes[start] = 1;
-      return writeCreateSessionV2(target, start + 1, message);
-    case "ContinueSession":
-      target.bytes[start] = 2;
-      return writeContinueSessionV3(target, start + 1, message);
-    case "KeepAlive":
-      target.bytes[start] = 3;
-      return writeKeepAlive(target, start + 1, message);
-    case "ClientRequest":
-      target.bytes[start] = 4;
-      return writeClientRequestV3(target, start + 1, message);
-    case "ServerRequestAck":
-      target.bytes[start] = 5;
-      return writeServerRequestAck(target, start + 1, message);
-    case "CloseSession":
-      target.bytes[start] = 6;
-      return writeCloseSession(target, start + 1, message);
-    case "ConnectionClosed":
-      target.bytes[start] = 7;
-      return start + 1;
-    case "Query":
-      target.bytes[start] = 8;
-      return writeQueryV3(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 9;
-      return writeClientBatchV5(target, start + 1, message);
-    case "RequestTrace":
-      target.bytes[start] = 10;
-      return writeRequestTrace(target, start + 1, message);
-    case "Watch":
-      target.bytes[start] = 11;
-      return writeWatch(target, start + 1, message);
-    case "WatchCredit":
-      target.bytes[start] = 12;
-      return writeWatchCredit(target, start + 1, message);
-    case "Unwatch":
-      target.bytes[start] = 13;
-      return writeUnwatch(target, start + 1, message);
-    case "FinishWork":
-      target.bytes[start] = 14;
-      return writeFinishWorkV4(target, start + 1, message);
-    case "TakeWork":
-      target.bytes[start] = 15;
-      return writeTakeWork(target, start + 1, message);
-    case "GroupWatches":
-      target.bytes[start] = 16;
-      return start + 1;
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
-  }
-}
-
-function writeClientBatchV5(target: wire.Target, start: number, message: ClientBatch): number {
-  const itemsField = message.items;
-  const itemsEnd = writeClientBatchV5Items(target, start, itemsField, "Batch.items");
-  return itemsEnd;
-}
-
-function writeClientBatchV5Items(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<ClientMessage>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as ClientMessage;
-      const elementEnd = writeInnerClientMessageV5(target, offset + 4, item, "");
-      const elementLength = elementEnd - (offset + 4);
-      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
-      wire.setU32(target, offset, elementLength);
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerClientMessageV5(target: wire.Target, start: number, message: ClientMessage, path: string): number {
-  try {
-    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
-    switch (message.type) {
-      case "CreateSession":
-        target.bytes[start] = 1;
-        return writeCreateSessionV2(target, start + 1, message);
-      case "ContinueSession":
-        target.bytes[start] = 2;
-        return writeContinueSessionV3(target, start + 1, message);
-      case "KeepAlive":
-        target.bytes[start] = 3;
-        return writeKeepAlive(target, start + 1, message);
-      case "ClientRequest":
-        target.bytes[start] = 4;
-        return writeClientRequestV3(target, start + 1, message);
-      case "ServerRequestAck":
-        target.bytes[start] = 5;
-        return writeServerRequestAck(target, start + 1, message);
-      case "CloseSession":
-        target.bytes[start] = 6;
-        return writeCloseSession(target, start + 1, message);
-      case "ConnectionClosed":
-        target.bytes[start] = 7;
-        return start + 1;
-      case "Query":
-        target.bytes[start] = 8;
-        return writeQueryV3(target, start + 1, message);
-      case "RequestTrace":
-        target.bytes[start] = 10;
-        return writeRequestTrace(target, start + 1, message);
-      case "Watch":
-        target.bytes[start] = 11;
-        return writeWatch(target, start + 1, message);
-      case "WatchCredit":
-        target.bytes[start] = 12;
-        return writeWatchCredit(target, start + 1, message);
-      case "Unwatch":
-        target.bytes[start] = 13;
-        return writeUnwatch(target, start + 1, message);
-      case "FinishWork":
-        target.bytes[start] = 14;
-        return writeFinishWorkV4(target, start + 1, message);
-      case "TakeWork":
-        target.bytes[start] = 15;
-        return writeTakeWork(target, start + 1, message);
-      case "GroupWatches":
-        target.bytes[start] = 16;
-        return start + 1;
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeClientMessageV6(target: wire.Target, start: number, message: ClientMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
-  switch (message.type) {
-    case "CreateSession":
-      target.bytes[start] = 1;
-      return writeCreateSessionV2(target, start + 1, message);
-    case "ContinueSession":
-      target.bytes[start] = 2;
-      return writeContinueSessionV3(target, start + 1, message);
-    case "KeepAlive":
-      target.bytes[start] = 3;
-      return writeKeepAlive(target, start + 1, message);
-    case "ClientRequest":
-      target.bytes[start] = 4;
-      return writeClientRequestV3(target, start + 1, message);
-    case "ServerRequestAck":
-      target.bytes[start] = 5;
-      return writeServerRequestAck(target, start + 1, message);
-    case "CloseSession":
-      target.bytes[start] = 6;
-      return writeCloseSession(target, start + 1, message);
-    case "ConnectionClosed":
-      target.bytes[start] = 7;
-      return start + 1;
-    case "Query":
-      target.bytes[start] = 8;
-      return writeQueryV3(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 9;
-      return writeClientBatchV6(target, start + 1, message);
-    case "RequestTrace":
-      target.bytes[start] = 10;
-      return writeRequestTrace(target, start + 1, message);
-    case "Watch":
-      target.bytes[start] = 11;
-      return writeWatch(target, start + 1, message);
-    case "WatchCredit":
-      target.bytes[start] = 12;
-      return writeWatchCredit(target, start + 1, message);
-    case "Unwatch":
-      target.bytes[start] = 13;
-      return writeUnwatch(target, start + 1, message);
-    case "FinishWork":
-      target.bytes[start] = 14;
-      return writeFinishWorkV6(target, start + 1, message);
-    case "TakeWork":
-      target.bytes[start] = 15;
-      return writeTakeWork(target, start + 1, message);
-    case "GroupWatches":
-      target.bytes[start] = 16;
-      return start + 1;
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
-  }
-}
-
-function writeClientBatchV6(target: wire.Target, start: number, message: ClientBatch): number {
-  const itemsField = message.items;
-  const itemsEnd = writeClientBatchV6Items(target, start, itemsField, "Batch.items");
-  return itemsEnd;
-}
-
-function writeClientBatchV6Items(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<ClientMessage>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as ClientMessage;
-      const elementEnd = writeInnerClientMessageV6(target, offset + 4, item, "");
-      const elementLength = elementEnd - (offset + 4);
-      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
-      wire.setU32(target, offset, elementLength);
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerClientMessageV6(target: wire.Target, start: number, message: ClientMessage, path: string): number {
-  try {
-    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
-    switch (message.type) {
-      case "CreateSession":
-        target.bytes[start] = 1;
-        return writeCreateSessionV2(target, start + 1, message);
-      case "ContinueSession":
-        target.bytes[start] = 2;
-        return writeContinueSessionV3(target, start + 1, message);
-      case "KeepAlive":
-        target.bytes[start] = 3;
-        return writeKeepAlive(target, start + 1, message);
-      case "ClientRequest":
-        target.bytes[start] = 4;
-        return writeClientRequestV3(target, start + 1, message);
-      case "ServerRequestAck":
-        target.bytes[start] = 5;
-        return writeServerRequestAck(target, start + 1, message);
-      case "CloseSession":
-        target.bytes[start] = 6;
-        return writeCloseSession(target, start + 1, message);
-      case "ConnectionClosed":
-        target.bytes[start] = 7;
-        return start + 1;
-      case "Query":
-        target.bytes[start] = 8;
-        return writeQueryV3(target, start + 1, message);
-      case "RequestTrace":
-        target.bytes[start] = 10;
-        return writeRequestTrace(target, start + 1, message);
-      case "Watch":
-        target.bytes[start] = 11;
-        return writeWatch(target, start + 1, message);
-      case "WatchCredit":
-        target.bytes[start] = 12;
-        return writeWatchCredit(target, start + 1, message);
-      case "Unwatch":
-        target.bytes[start] = 13;
-        return writeUnwatch(target, start + 1, message);
-      case "FinishWork":
-        target.bytes[start] = 14;
-        return writeFinishWorkV6(target, start + 1, message);
-      case "TakeWork":
-        target.bytes[start] = 15;
-        return writeTakeWork(target, start + 1, message);
-      case "GroupWatches":
-        target.bytes[start] = 16;
-        return start + 1;
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ClientMessage that another can hold");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeFinishWorkV6(target: wire.Target, start: number, message: FinishWork): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "FinishWork.requestId");
-  if (requestId < 0) throw wire.outOfRange("FinishWork.requestId", start, requestId, "the smallest is 0");
-  const lowestPendingRequestId = message.lowestPendingRequestId;
-  wire.writeI53(target, start + 8, lowestPendingRequestId, "FinishWork.lowestPendingRequestId");
-  if (lowestPendingRequestId < 0) {
-    throw wire.outOfRange("FinishWork.lowestPendingRequestId", start + 8, lowestPendingRequestId, "the smallest is 0");
-  }
-  const workId = message.workId;
-  wire.writeU53(target, start + 16, workId, "FinishWork.workId");
-  const attempt = message.attempt;
-  wire.writeU32(target, start + 24, attempt, "FinishWork.attempt");
-  if (attempt < 1) throw wire.outOfRange("FinishWork.attempt", start + 24, attempt, "the smallest is 1");
-  const outcome = message.outcome;
-  const outcomeEnd = writeWorkOutcomeV6(target, start + 28, outcome, "FinishWork.outcome");
-  const caller = message.caller;
-  target.bytes[outcomeEnd] = caller === undefined ? 0 : 1;
-  let callerEnd = outcomeEnd + 1;
-  if (caller !== undefined) {
-    const callerEndField = wire.writeString(target, outcomeEnd + 2, caller, "FinishWork.caller", outcomeEnd + 1);
-    const callerLength = callerEndField - (outcomeEnd + 2);
-    if (callerLength > 255) throw wire.tooLarge("FinishWork.caller", outcomeEnd + 1, callerLength, "bytes", 255);
-    target.bytes[outcomeEnd + 1] = callerLength;
-    callerEnd = callerEndField;
-  }
-  return callerEnd;
-}
-
-function writeWorkOutcomeV6(target: wire.Target, start: number, value: WorkOutcome, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a WorkOutcome");
-  try {
-    switch (value.type) {
-      case "Done":
-        target.bytes[start] = 1;
-        return writeWorkOutcomeV6Done(target, start + 1, value);
-      case "Failed":
-        target.bytes[start] = 2;
-        return writeWorkOutcomeV6Failed(target, start + 1, value);
-      case "Returned":
-        target.bytes[start] = 3;
-        return start + 1;
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of WorkOutcome");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeWorkOutcomeV6Done(target: wire.Target, start: number, value: WorkOutcomeDone): number {
-  const result = value.result;
-  const resultEnd = wire.writeBytes(target, start + 4, result, ".result", start);
-  const resultLength = resultEnd - (start + 4);
-  if (resultLength > 2147483647) throw wire.tooLarge(".result", start, resultLength, "bytes", 2147483647);
-  wire.setU32(target, start, resultLength);
-  return resultEnd;
-}
-
-function writeWorkOutcomeV6Failed(target: wire.Target, start: number, value: WorkOutcomeFailed): number {
-  const problem = value.problem;
-  const problemEnd = wire.writeString(target, start + 2, problem, ".problem", start);
-  const problemLength = problemEnd - (start + 2);
-  if (problemLength > 65535) throw wire.tooLarge(".problem", start, problemLength, "bytes", 65535);
-  if (problemLength > 1024) throw wire.lengthOutOfRange(".problem", start, problemLength, "the largest is 1024");
-  target.view.setUint16(start, problemLength);
-  const cause = value.cause;
-  target.bytes[problemEnd] = cause === undefined ? 0 : 1;
-  let causeEnd = problemEnd + 1;
-  if (cause !== undefined) {
-    target.bytes[problemEnd + 1] = tagOfFailureCause(cause, ".cause", problemEnd + 1);
-    causeEnd = problemEnd + 2;
-  }
-  const isResultInvalid = value.isResultInvalid;
-  target.bytes[causeEnd] = isResultInvalid === undefined ? 0 : 1;
-  let isResultInvalidEnd = causeEnd + 1;
-  if (isResultInvalid !== undefined) {
-    wire.writeBool(target, causeEnd + 1, isResultInvalid, ".isResultInvalid");
-    isResultInvalidEnd = causeEnd + 2;
-  }
-  return isResultInvalidEnd;
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeClientMessageV7(target: wire.Target, start: number, message: ClientMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ClientMessage");
-  switch (message.type) {
-    case "CreateSession":
-      target.bytes[start] = 1;
-      return writeCreateSessionV2(target, start + 1, message);
-    case "ContinueSession":
-      target.bytes[start] = 2;
-      return writeContinueSessionV3(target, start + 1, message);
-    case "KeepAlive":
-      target.bytes[start] = 3;
-      return writeKeepAlive(target, start + 1, message);
-    case "ClientRequest":
-      target.bytes[start] = 4;
-      return writeClientRequestV3(target, start + 1, message);
-    case "ServerRequestAck":
-      target.bytes[start] = 5;
-      return writeServerRequestAck(target, start + 1, message);
-    case "CloseSession":
-      target.bytes[start] = 6;
-      return writeCloseSession(target, start + 1, message);
-    case "ConnectionClosed":
-      target.bytes[start] = 7;
-      return start + 1;
-    case "Query":
-      target.bytes[start] = 8;
-      return writeQueryV3(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 9;
-      return writeClientBatchV7(target, start + 1, message);
-    case "RequestTrace":
-      target.bytes[start] = 10;
-      return writeRequestTrace(target, start + 1, message);
-    case "Watch":
-      target.bytes[start] = 11;
-      return writeWatch(target, start + 1, message);
-    case "WatchCredit":
-      target.bytes[start] = 12;
-      return writeWatchCredit(target, start + 1, message);
-    case "Unwatch":
-      target.bytes[start] = 13;
-      return writeUnwatch(target, start + 1, message);
-    case "FinishWork":
-      target.bytes[start] = 14;
-      return writeFinishWorkV6(target, start + 1, message);
-    case "TakeWork":
-      target.bytes[start] = 15;
-      return writeTakeWork(target, start + 1, message);
-    case "GroupWatches":
-      target.bytes[start] = 16;
-      return start + 1;
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ClientMessage");
-  }
-}
-
-function writeClientBatchV7(target: wire.Target, start: number, message: ClientBatch): number {
+function writeClientBatchV7(target: wire.Slab, start: number, message: ClientBatch): number {
   const itemsField = message.items;
   const itemsEnd = writeClientBatchV7Items(target, start, itemsField, "Batch.items");
   return itemsEnd;
 }
 
 function writeClientBatchV7Items(
-  target: wire.Target,
+  target: wire.Slab,
   start: number,
   value: ReadonlyArray<ClientMessage>,
   path: string,
@@ -2435,7 +2159,7 @@ function writeClientBatchV7Items(
 }
 
 /** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerClientMessageV7(target: wire.Target, start: number, message: ClientMessage, path: string): number {
+function writeInnerClientMessageV7(target: wire.Slab, start: number, message: ClientMessage, path: string): number {
   try {
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ClientMessage");
     switch (message.type) {
@@ -2504,14 +2228,8 @@ export function encodeClientMessageInto(
   target: Uint8Array,
   offset: number,
 ): number {
-  if (!wire.hasRoom(target, offset, sizeMaxClientFrame(message, version))) {
-    return wire.copyInto(encodeClientMessage(message, version), target, offset);
-  }
-  try {
-    return writeClientFrame(wire.targetOf(target), offset, message, version);
-  } catch (error) {
-    throw wire.fromFrameStart(wire.forVersion(error, version), offset);
-  }
+  const slab = wire.openSlabIn(target, offset);
+  return slab.endIn(writeClientFrame(slab, message, version), target, offset);
 }
 
 /**
@@ -2519,13 +2237,8 @@ export function encodeClientMessageInto(
  * `encodeClientMessage`.
  */
 export function byteLengthOfClientMessage(message: ClientMessage, version: ProtocolVersion): number {
-  const slab = wire.reserve(sizeMaxClientFrame(message, version));
-  const start = slab.used;
-  try {
-    return writeClientFrame(slab, start, message, version) - start;
-  } catch (error) {
-    throw wire.fromFrameStart(wire.forVersion(error, version), start);
-  }
+  const slab = wire.openSlab();
+  return slab.measure(writeClientFrame(slab, message, version));
 }
 
 /**
@@ -3907,61 +3620,244 @@ function readInnerClientMessageV7(bytes: Uint8Array, start: number, end: number,
  * bytes; it is the caller's to keep and to change.
  */
 export function encodeServerMessage(message: ServerMessage, version: ProtocolVersion): wire.EncodedFrame {
-  const slab = wire.reserve(sizeMaxServerFrame(message, version));
-  const start = slab.used;
+  const slab = wire.openSlab();
+  return slab.take(writeServerFrame(slab, message, version));
+}
+
+function writeServerFrame(target: wire.Slab, message: ServerMessage, version: ProtocolVersion): number {
   try {
-    return slab.take(writeServerFrame(slab, start, message, version));
+    let end: number;
+    switch (version) {
+      case 1:
+        end = writeServerMessageV1(target, message);
+        break;
+      case 2:
+        end = writeServerMessageV2(target, message);
+        break;
+      case 3:
+        end = writeServerMessageV3(target, message);
+        break;
+      case 4:
+        end = writeServerMessageV4(target, message);
+        break;
+      case 5:
+        end = writeServerMessageV5(target, message);
+        break;
+      case 6:
+        end = writeServerMessageV6(target, message);
+        break;
+      case 7:
+        end = writeServerMessageV7(target, message);
+        break;
+      default:
+        throw wire.unsupportedVersion("version", target.used, version, "1, 2, 3, 4, 5, 6, 7");
+    }
+    return end;
   } catch (error) {
-    throw wire.fromFrameStart(wire.forVersion(error, version), start);
+    throw target.failure(wire.forVersion(error, version));
   }
 }
 
-function sizeMaxServerFrame(message: ServerMessage, version: ProtocolVersion): number {
-  switch (version) {
-    case 1:
-      return 6 + sizeMaxServerMessageV1(message);
-    case 2:
-      return 6 + sizeMaxServerMessageV2(message);
-    case 3:
-      return 6 + sizeMaxServerMessageV3(message);
-    case 4:
-      return 6 + sizeMaxServerMessageV4(message);
-    case 5:
-      return 6 + sizeMaxServerMessageV5(message);
-    case 6:
-      return 6 + sizeMaxServerMessageV6(message);
-    case 7:
-      return 6 + sizeMaxServerMessageV7(message);
-    default:
-      return 6;
-  }
-}
-
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxServerMessageV1(message: ServerMessage): number {
-  if (!wire.isObject(message)) return 0;
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeServerMessageV1(target: wire.Slab, message: ServerMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      return 10 + wire.stringSizeMax(message.sessionId);
+      start = beginFrame(target, 1, 1, 16 + wire.stringSizeMax(message.sessionId));
+      return writeSessionCreatedV1(target, start, message);
     case "SessionContinued":
-      return 9;
+      start = beginFrame(target, 1, 2, 15);
+      return writeSessionContinuedV1(target, start, message);
     case "SessionRejected":
-      return 13 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+      start = beginFrame(target, 1, 3,
+        19 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
+      );
+      return writeSessionRejectedV1(target, start, message);
     case "SessionClosed":
-      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+      start = beginFrame(target, 1, 4,
+        11 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
+      );
+      return writeSessionClosedV1(target, start, message);
     case "KeepAliveResponse":
-      return 9;
+      start = beginFrame(target, 1, 5, 15);
+      return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      return 13 + wire.bytesSize(message.result);
+      start = beginFrame(target, 1, 6, 19 + wire.bytesSize(message.result));
+      return writeClientResponseV1(target, start, message);
     case "ServerRequest":
-      return 21 + wire.bytesSize(message.payload);
+      start = beginFrame(target, 1, 7, 27 + wire.bytesSize(message.payload));
+      return writeServerRequestV1(target, start, message);
     case "RequestError":
-      return 9 + sizeMaxRequestFailureV1(message.reason);
+      start = beginFrame(target, 1, 8, 15 + sizeMaxRequestFailureV1(message.reason));
+      return writeRequestErrorV1(target, start, message);
     case "QueryResponse":
-      return 7 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+      start = beginFrame(target, 1, 9,
+        13 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.result),
+      );
+      return writeQueryResponseV1(target, start, message);
+    case "QueryError":
+    case "ClusterChanged":
+    case "Batch":
+    case "EpochBegan":
+    case "WatchAnswer":
+    case "WatchError":
+    case "WorkRequest":
+    case "WatchesCurrent":
+    case "WatchRefused":
+      throw wire.notInVersion("message.type", target.used + 6, message.type, 1);
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
+}
+
+function writeSessionCreatedV1(target: wire.Slab, start: number, message: SessionCreated): number {
+  const sessionId = message.sessionId;
+  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
+  const sessionIdLength = sessionIdEnd - (start + 1);
+  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
+  if (sessionIdLength < 1) {
+    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
+  }
+  target.bytes[start] = sessionIdLength;
+  const nonce = message.nonce;
+  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
+  return sessionIdEnd + 8;
+}
+
+function writeSessionContinuedV1(target: wire.Slab, start: number, message: SessionContinued): number {
+  const nonce = message.nonce;
+  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
+  return start + 8;
+}
+
+function writeSessionRejectedV1(target: wire.Slab, start: number, message: SessionRejected): number {
+  const reason = message.reason;
+  target.bytes[start] = tagOfRejectionReasonV1(reason, "SessionRejected.reason", start);
+  const nonce = message.nonce;
+  wire.writeI64(target, start + 1, nonce, "SessionRejected.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
+  // These fields share bytes, so positions count eighths of a byte.
+  const leaderId = message.leaderId;
+  wire.putBits(target, start + 9, 1, leaderId === undefined ? 0 : 1, false);
+  const leaderIdFirstByte = wire.readU8(target.bytes, start + 9);
+  let leaderIdEnd = start + 9;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 11, leaderId, "SessionRejected.leaderId", start + 9);
+    const leaderIdLength = leaderIdEndField - (start + 11);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionRejected.leaderId", start + 9, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(start + 9, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  wire.moveBehindBits(target, start + 9, leaderIdEnd, leaderIdFirstByte, 1);
+  const leaderIdBitsEnd = Math.ceil(leaderIdEnd + 0.125);
+  return leaderIdBitsEnd;
+}
+
+function tagOfRejectionReasonV1(value: RejectionReason, path: string, offset: number): number {
+  switch (value) {
+    case "NotLeader":
+      return 1;
+    case "SessionExpired":
+      return 2;
+    case "InvalidCapabilities":
+      return 3;
+    case "Other":
+      return 4;
+    case "UnsupportedVersion":
+      throw wire.notInVersion(path, offset, value, 1);
+    case "Overloaded":
+      throw wire.notInVersion(path, offset, value, 1);
+    case "ClusterUnavailable":
+      throw wire.notInVersion(path, offset, value, 1);
+    case "Unauthorized":
+      throw wire.notInVersion(path, offset, value, 1);
+    default:
+      throw wire.invalidValue(path, offset, value, "a value of RejectionReason");
+  }
+}
+
+function writeSessionClosedV1(target: wire.Slab, start: number, message: SessionClosed): number {
+  const reason = message.reason;
+  target.bytes[start] = tagOfSessionCloseReason(reason, "SessionClosed.reason", start);
+  // These fields share bytes, so positions count eighths of a byte.
+  const leaderId = message.leaderId;
+  wire.putBits(target, start + 1, 1, leaderId === undefined ? 0 : 1, false);
+  const leaderIdFirstByte = wire.readU8(target.bytes, start + 1);
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, "SessionClosed.leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionClosed.leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  wire.moveBehindBits(target, start + 1, leaderIdEnd, leaderIdFirstByte, 1);
+  const leaderIdBitsEnd = Math.ceil(leaderIdEnd + 0.125);
+  return leaderIdBitsEnd;
+}
+
+function tagOfSessionCloseReason(value: SessionCloseReason, path: string, offset: number): number {
+  switch (value) {
+    case "Shutdown":
+      return 1;
+    case "NotLeaderAnymore":
+      return 2;
+    case "SessionError":
+      return 3;
+    case "ConnectionClosed":
+      return 4;
+    case "SessionExpired":
+      return 5;
+    default:
+      throw wire.invalidValue(path, offset, value, "a value of SessionCloseReason");
+  }
+}
+
+function writeKeepAliveResponse(target: wire.Slab, start: number, message: KeepAliveResponse): number {
+  const timestamp = message.timestamp;
+  wire.writeI53(target, start, timestamp, "KeepAliveResponse.timestamp");
+  return start + 8;
+}
+
+function writeClientResponseV1(target: wire.Slab, start: number, message: ClientResponse): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "ClientResponse.requestId");
+  if (requestId < 0) throw wire.outOfRange("ClientResponse.requestId", start, requestId, "the smallest is 0");
+  const result = message.result;
+  const resultEnd = wire.writeBytes(target, start + 12, result, "ClientResponse.result", start + 8);
+  const resultLength = resultEnd - (start + 12);
+  if (resultLength > 2147483647) {
+    throw wire.tooLarge("ClientResponse.result", start + 8, resultLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, start + 8, resultLength);
+  return resultEnd;
+}
+
+function writeServerRequestV1(target: wire.Slab, start: number, message: ServerRequest): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "ServerRequest.requestId");
+  if (requestId < 0) throw wire.outOfRange("ServerRequest.requestId", start, requestId, "the smallest is 0");
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, start + 12, payload, "ServerRequest.payload", start + 8);
+  const payloadLength = payloadEnd - (start + 12);
+  if (payloadLength > 2147483647) {
+    throw wire.tooLarge("ServerRequest.payload", start + 8, payloadLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, start + 8, payloadLength);
+  const createdAt = message.createdAt;
+  wire.writeI53(target, payloadEnd, createdAt, "ServerRequest.createdAt");
+  return payloadEnd + 8;
 }
 
 function sizeMaxRequestFailureV1(value: RequestFailure): number {
@@ -3974,54 +3870,148 @@ function sizeMaxRequestFailureV1(value: RequestFailure): number {
   }
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxServerMessageV2(message: ServerMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeRequestErrorV1(target: wire.Slab, start: number, message: RequestError): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "RequestError.requestId");
+  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
+  const reason = message.reason;
+  const reasonEnd = writeRequestFailureV1(target, start + 8, reason, "RequestError.reason");
+  return reasonEnd;
+}
+
+function writeRequestFailureV1(target: wire.Slab, start: number, value: RequestFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
+  try {
+    switch (value.type) {
+      case "ResponseEvicted":
+        target.bytes[start] = 1;
+        return start + 1;
+      case "NotLeader":
+        throw wire.notInVersion(".type", start, value.type, 1);
+      case "InvalidRequest":
+        throw wire.notInVersion(".type", start, value.type, 1);
+      case "Overloaded":
+        throw wire.notInVersion(".type", start, value.type, 1);
+      case "SessionExpired":
+        throw wire.notInVersion(".type", start, value.type, 1);
+      case "KeyReused":
+        throw wire.notInVersion(".type", start, value.type, 1);
+      case "KeysFull":
+        throw wire.notInVersion(".type", start, value.type, 1);
+      case "Unsupported":
+        throw wire.notInVersion(".type", start, value.type, 1);
+      case "AttemptOver":
+        throw wire.notInVersion(".type", start, value.type, 1);
+      case "RequestIdUsed":
+        throw wire.notInVersion(".type", start, value.type, 1);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeQueryResponseV1(target: wire.Slab, start: number, message: QueryResponse): number {
+  const correlationId = message.correlationId;
+  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryResponse.correlationId", start);
+  const correlationIdLength = correlationIdEnd - (start + 2);
+  if (correlationIdLength > 65535) {
+    throw wire.tooLarge("QueryResponse.correlationId", start, correlationIdLength, "bytes", 65535);
+  }
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryResponse.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  target.view.setUint16(start, correlationIdLength);
+  const result = message.result;
+  const resultEnd = wire.writeBytes(target, correlationIdEnd + 4, result, "QueryResponse.result", correlationIdEnd);
+  const resultLength = resultEnd - (correlationIdEnd + 4);
+  if (resultLength > 2147483647) {
+    throw wire.tooLarge("QueryResponse.result", correlationIdEnd, resultLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, correlationIdEnd, resultLength);
+  return resultEnd;
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeServerMessageV2(target: wire.Slab, message: ServerMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      return (
-        26 +
+      start = beginFrame(target, 2, 1,
+        32 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
-        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId))
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
+      return writeSessionCreatedV2(target, start, message);
     case "SessionContinued":
-      return (
-        25 +
+      start = beginFrame(target, 2, 2,
+        31 +
         sizeMaxMembers(message.members) +
-        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId))
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
+      return writeSessionContinuedV2(target, start, message);
     case "SessionRejected":
-      return (
-        21 +
+      start = beginFrame(target, 2, 3,
+        27 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
-        (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail))
+        (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)),
       );
+      return writeSessionRejectedV2(target, start, message);
     case "SessionClosed":
-      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
-    case "KeepAliveResponse":
-      return 9;
-    case "ClientResponse":
-      return 21 + wire.bytesSize(message.result);
-    case "ServerRequest":
-      return 21 + wire.bytesSize(message.payload);
-    case "RequestError":
-      return 9 + sizeMaxRequestFailureV2(message.reason);
-    case "QueryResponse":
-      return 7 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
-    case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV2(message.reason);
-    case "ClusterChanged":
-      return (
-        4 +
-        sizeMaxMembers(message.members) +
-        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId))
+      start = beginFrame(target, 2, 4,
+        11 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
+      return writeSessionClosedV2(target, start, message);
+    case "KeepAliveResponse":
+      start = beginFrame(target, 2, 5, 15);
+      return writeKeepAliveResponse(target, start, message);
+    case "ClientResponse":
+      start = beginFrame(target, 2, 6, 27 + wire.bytesSize(message.result));
+      return writeClientResponseV2(target, start, message);
+    case "ServerRequest":
+      start = beginFrame(target, 2, 7, 27 + wire.bytesSize(message.payload));
+      return writeServerRequestV1(target, start, message);
+    case "RequestError":
+      start = beginFrame(target, 2, 8, 15 + sizeMaxRequestFailureV2(message.reason));
+      return writeRequestErrorV2(target, start, message);
+    case "QueryResponse":
+      start = beginFrame(target, 2, 9,
+        13 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.result),
+      );
+      return writeQueryResponseV1(target, start, message);
+    case "QueryError":
+      start = beginFrame(target, 2, 10,
+        9 +
+        wire.stringSizeMax(message.correlationId) +
+        sizeMaxQueryFailureV2(message.reason),
+      );
+      return writeQueryErrorV2(target, start, message);
+    case "ClusterChanged":
+      start = beginFrame(target, 2, 11,
+        10 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
+      );
+      return writeClusterChangedV2(target, start, message);
     case "Batch":
-      return 1 + sizeMaxServerBatchV2Items(message.items);
+      start = beginFrame(target, 2, 12, 7 + sizeMaxServerBatchV2Items(message.items));
+      return writeServerBatchV2(target, start, message);
+    case "EpochBegan":
+    case "WatchAnswer":
+    case "WatchError":
+    case "WorkRequest":
+    case "WatchesCurrent":
+    case "WatchRefused":
+      throw wire.notInVersion("message.type", target.used + 6, message.type, 2);
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
 }
 
@@ -4035,6 +4025,218 @@ function sizeMaxMembers(value: Members): number {
 function sizeMaxMember(value: Member): number {
   if (!wire.isObject(value)) return 0;
   return 4 + wire.stringSizeMax(value.memberId) + wire.stringSizeMax(value.address);
+}
+
+function writeSessionCreatedV2(target: wire.Slab, start: number, message: SessionCreated): number {
+  const sessionId = message.sessionId;
+  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
+  const sessionIdLength = sessionIdEnd - (start + 1);
+  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
+  if (sessionIdLength < 1) {
+    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
+  }
+  target.bytes[start] = sessionIdLength;
+  const nonce = message.nonce;
+  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, sessionIdEnd + 8, sessionTimeout, "SessionCreated.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  return serverTimeEnd;
+}
+
+function writeMembers(target: wire.Slab, start: number, value: Members, path: string): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as Member;
+      const elementEnd = writeMember(target, offset, item, "");
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+function writeMember(target: wire.Slab, start: number, value: Member, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Member");
+  try {
+    const memberId = value.memberId;
+    const memberIdEnd = wire.writeString(target, start + 2, memberId, ".memberId", start);
+    const memberIdLength = memberIdEnd - (start + 2);
+    if (memberIdLength > 65535) throw wire.tooLarge(".memberId", start, memberIdLength, "bytes", 65535);
+    target.view.setUint16(start, memberIdLength);
+    const address = value.address;
+    const addressEnd = wire.writeString(target, memberIdEnd + 2, address, ".address", memberIdEnd);
+    const addressLength = addressEnd - (memberIdEnd + 2);
+    if (addressLength > 65535) throw wire.tooLarge(".address", memberIdEnd, addressLength, "bytes", 65535);
+    if (addressLength < 1) throw wire.lengthOutOfRange(".address", memberIdEnd, addressLength, "the smallest is 1");
+    if (addressLength > 1024) {
+      throw wire.lengthOutOfRange(".address", memberIdEnd, addressLength, "the largest is 1024");
+    }
+    target.view.setUint16(memberIdEnd, addressLength);
+    return addressEnd;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeSessionContinuedV2(target: wire.Slab, start: number, message: SessionContinued): number {
+  const nonce = message.nonce;
+  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, start + 8, sessionTimeout, "SessionContinued.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  return serverTimeEnd;
+}
+
+function writeSessionRejectedV2(target: wire.Slab, start: number, message: SessionRejected): number {
+  const reason = message.reason;
+  target.bytes[start] = tagOfRejectionReasonV2(reason, "SessionRejected.reason", start);
+  const nonce = message.nonce;
+  wire.writeI64(target, start + 1, nonce, "SessionRejected.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
+  const leaderId = message.leaderId;
+  target.bytes[start + 9] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 10;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 12, leaderId, "SessionRejected.leaderId", start + 10);
+    const leaderIdLength = leaderIdEndField - (start + 12);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionRejected.leaderId", start + 10, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(start + 10, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const retryAfter = message.retryAfter;
+  target.bytes[leaderIdEnd] = retryAfter === undefined ? 0 : 1;
+  let retryAfterEnd = leaderIdEnd + 1;
+  if (retryAfter !== undefined) {
+    wire.writeU32(target, leaderIdEnd + 1, retryAfter, "SessionRejected.retryAfter");
+    retryAfterEnd = leaderIdEnd + 5;
+  }
+  const members = message.members;
+  const membersEnd = writeMembers(target, retryAfterEnd, members, "SessionRejected.members");
+  const detail = message.detail;
+  target.bytes[membersEnd] = detail === undefined ? 0 : 1;
+  let detailEnd = membersEnd + 1;
+  if (detail !== undefined) {
+    const detailEndField = wire.writeString(target, membersEnd + 3, detail, "SessionRejected.detail", membersEnd + 1);
+    const detailLength = detailEndField - (membersEnd + 3);
+    if (detailLength > 65535) {
+      throw wire.tooLarge("SessionRejected.detail", membersEnd + 1, detailLength, "bytes", 65535);
+    }
+    if (detailLength > 1024) {
+      throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailLength, "the largest is 1024");
+    }
+    target.view.setUint16(membersEnd + 1, detailLength);
+    detailEnd = detailEndField;
+  }
+  return detailEnd;
+}
+
+function tagOfRejectionReasonV2(value: RejectionReason, path: string, offset: number): number {
+  switch (value) {
+    case "NotLeader":
+      return 1;
+    case "SessionExpired":
+      return 2;
+    case "InvalidCapabilities":
+      return 3;
+    case "Other":
+      return 4;
+    case "UnsupportedVersion":
+      return 5;
+    case "Overloaded":
+      return 6;
+    case "ClusterUnavailable":
+      return 7;
+    case "Unauthorized":
+      return 8;
+    default:
+      throw wire.invalidValue(path, offset, value, "a value of RejectionReason");
+  }
+}
+
+function writeSessionClosedV2(target: wire.Slab, start: number, message: SessionClosed): number {
+  const reason = message.reason;
+  target.bytes[start] = tagOfSessionCloseReason(reason, "SessionClosed.reason", start);
+  const leaderId = message.leaderId;
+  target.bytes[start + 1] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 2;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 4, leaderId, "SessionClosed.leaderId", start + 2);
+    const leaderIdLength = leaderIdEndField - (start + 4);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionClosed.leaderId", start + 2, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(start + 2, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeClientResponseV2(target: wire.Slab, start: number, message: ClientResponse): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "ClientResponse.requestId");
+  if (requestId < 0) throw wire.outOfRange("ClientResponse.requestId", start, requestId, "the smallest is 0");
+  const result = message.result;
+  const resultEnd = wire.writeBytes(target, start + 12, result, "ClientResponse.result", start + 8);
+  const resultLength = resultEnd - (start + 12);
+  if (resultLength > 2147483647) {
+    throw wire.tooLarge("ClientResponse.result", start + 8, resultLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, start + 8, resultLength);
+  const commitIndex = message.commitIndex;
+  wire.writeU53(target, resultEnd, commitIndex, "ClientResponse.commitIndex");
+  return resultEnd + 8;
 }
 
 function sizeMaxRequestFailureV2(value: RequestFailure): number {
@@ -4055,6 +4257,86 @@ function sizeMaxRequestFailureV2(value: RequestFailure): number {
   }
 }
 
+function writeRequestErrorV2(target: wire.Slab, start: number, message: RequestError): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "RequestError.requestId");
+  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
+  const reason = message.reason;
+  const reasonEnd = writeRequestFailureV2(target, start + 8, reason, "RequestError.reason");
+  return reasonEnd;
+}
+
+function writeRequestFailureV2(target: wire.Slab, start: number, value: RequestFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
+  try {
+    switch (value.type) {
+      case "ResponseEvicted":
+        target.bytes[start] = 1;
+        return start + 1;
+      case "NotLeader":
+        target.bytes[start] = 2;
+        return writeRequestFailureV2NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        target.bytes[start] = 3;
+        return writeRequestFailureV2InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        target.bytes[start] = 4;
+        return writeRequestFailureV2Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        target.bytes[start] = 5;
+        return start + 1;
+      case "KeyReused":
+        throw wire.notInVersion(".type", start, value.type, 2);
+      case "KeysFull":
+        throw wire.notInVersion(".type", start, value.type, 2);
+      case "Unsupported":
+        throw wire.notInVersion(".type", start, value.type, 2);
+      case "AttemptOver":
+        throw wire.notInVersion(".type", start, value.type, 2);
+      case "RequestIdUsed":
+        throw wire.notInVersion(".type", start, value.type, 2);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeRequestFailureV2NotLeader(target: wire.Slab, start: number, value: RequestFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    target.view.setUint16(start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeRequestFailureV2InvalidRequest(
+  target: wire.Slab,
+  start: number,
+  value: RequestFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  return detailEnd;
+}
+
+function writeRequestFailureV2Overloaded(target: wire.Slab, start: number, value: RequestFailureOverloaded): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
 function sizeMaxQueryFailureV2(value: QueryFailure): number {
   if (!wire.isObject(value)) return 0;
   switch (value.type) {
@@ -4071,6 +4353,98 @@ function sizeMaxQueryFailureV2(value: QueryFailure): number {
   }
 }
 
+function writeQueryErrorV2(target: wire.Slab, start: number, message: QueryError): number {
+  const correlationId = message.correlationId;
+  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryError.correlationId", start);
+  const correlationIdLength = correlationIdEnd - (start + 2);
+  if (correlationIdLength > 65535) {
+    throw wire.tooLarge("QueryError.correlationId", start, correlationIdLength, "bytes", 65535);
+  }
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  target.view.setUint16(start, correlationIdLength);
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV2(target, correlationIdEnd, reason, "QueryError.reason");
+  return reasonEnd;
+}
+
+function writeQueryFailureV2(target: wire.Slab, start: number, value: QueryFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a QueryFailure");
+  try {
+    switch (value.type) {
+      case "NotLeader":
+        target.bytes[start] = 2;
+        return writeQueryFailureV2NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        target.bytes[start] = 3;
+        return writeQueryFailureV2InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        target.bytes[start] = 4;
+        return writeQueryFailureV2Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        target.bytes[start] = 5;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeQueryFailureV2NotLeader(target: wire.Slab, start: number, value: QueryFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    target.view.setUint16(start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeQueryFailureV2InvalidRequest(
+  target: wire.Slab,
+  start: number,
+  value: QueryFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  return detailEnd;
+}
+
+function writeQueryFailureV2Overloaded(target: wire.Slab, start: number, value: QueryFailureOverloaded): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
+function writeClusterChangedV2(target: wire.Slab, start: number, message: ClusterChanged): number {
+  const members = message.members;
+  const membersEnd = writeMembers(target, start, members, "ClusterChanged.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "ClusterChanged.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("ClusterChanged.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
 function sizeMaxServerBatchV2Items(value: ReadonlyArray<ServerMessage>): number {
   if (!wire.isList(value)) return 0;
   let size = 2 + value.length * 4;
@@ -4078,7 +4452,7 @@ function sizeMaxServerBatchV2Items(value: ReadonlyArray<ServerMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerServerMessageV2(message: ServerMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -4127,65 +4501,187 @@ function sizeMaxInnerServerMessageV2(message: ServerMessage): number {
   }
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxServerMessageV3(message: ServerMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeServerBatchV2(target: wire.Slab, start: number, message: ServerBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeServerBatchV2Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeServerBatchV2Items(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<ServerMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ServerMessage;
+      const elementEnd = writeInnerServerMessageV2(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerServerMessageV2(target: wire.Slab, start: number, message: ServerMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
+    switch (message.type) {
+      case "SessionCreated":
+        target.bytes[start] = 1;
+        return writeSessionCreatedV2(target, start + 1, message);
+      case "SessionContinued":
+        target.bytes[start] = 2;
+        return writeSessionContinuedV2(target, start + 1, message);
+      case "SessionRejected":
+        target.bytes[start] = 3;
+        return writeSessionRejectedV2(target, start + 1, message);
+      case "SessionClosed":
+        target.bytes[start] = 4;
+        return writeSessionClosedV2(target, start + 1, message);
+      case "KeepAliveResponse":
+        target.bytes[start] = 5;
+        return writeKeepAliveResponse(target, start + 1, message);
+      case "ClientResponse":
+        target.bytes[start] = 6;
+        return writeClientResponseV2(target, start + 1, message);
+      case "ServerRequest":
+        target.bytes[start] = 7;
+        return writeServerRequestV1(target, start + 1, message);
+      case "RequestError":
+        target.bytes[start] = 8;
+        return writeRequestErrorV2(target, start + 1, message);
+      case "QueryResponse":
+        target.bytes[start] = 9;
+        return writeQueryResponseV1(target, start + 1, message);
+      case "QueryError":
+        target.bytes[start] = 10;
+        return writeQueryErrorV2(target, start + 1, message);
+      case "ClusterChanged":
+        target.bytes[start] = 11;
+        return writeClusterChangedV2(target, start + 1, message);
+      case "EpochBegan":
+      case "WatchAnswer":
+      case "WatchError":
+      case "WorkRequest":
+      case "WatchesCurrent":
+      case "WatchRefused":
+        throw wire.notInVersion(".type", start, message.type, 2);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeServerMessageV3(target: wire.Slab, message: ServerMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      return (
-        27 +
+      start = beginFrame(target, 3, 1,
+        33 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
-        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)),
       );
+      return writeSessionCreatedV3(target, start, message);
     case "SessionContinued":
-      return (
-        26 +
+      start = beginFrame(target, 3, 2,
+        32 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
-        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)),
       );
+      return writeSessionContinuedV3(target, start, message);
     case "SessionRejected":
-      return (
-        22 +
+      start = beginFrame(target, 3, 3,
+        28 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
         (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
-        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)),
       );
+      return writeSessionRejectedV3(target, start, message);
     case "SessionClosed":
-      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
-    case "KeepAliveResponse":
-      return 9;
-    case "ClientResponse":
-      return 30 + wire.bytesSize(message.result);
-    case "ServerRequest":
-      return 30 + wire.bytesSize(message.payload);
-    case "RequestError":
-      return 9 + sizeMaxRequestFailureV3(message.reason);
-    case "QueryResponse":
-      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
-    case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV2(message.reason);
-    case "ClusterChanged":
-      return (
-        4 +
-        sizeMaxMembers(message.members) +
-        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId))
+      start = beginFrame(target, 3, 4,
+        11 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
+      return writeSessionClosedV2(target, start, message);
+    case "KeepAliveResponse":
+      start = beginFrame(target, 3, 5, 15);
+      return writeKeepAliveResponse(target, start, message);
+    case "ClientResponse":
+      start = beginFrame(target, 3, 6, 36 + wire.bytesSize(message.result));
+      return writeClientResponseV3(target, start, message);
+    case "ServerRequest":
+      start = beginFrame(target, 3, 7, 36 + wire.bytesSize(message.payload));
+      return writeServerRequestV3(target, start, message);
+    case "RequestError":
+      start = beginFrame(target, 3, 8, 15 + sizeMaxRequestFailureV3(message.reason));
+      return writeRequestErrorV3(target, start, message);
+    case "QueryResponse":
+      start = beginFrame(target, 3, 9,
+        22 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.result),
+      );
+      return writeQueryResponseV3(target, start, message);
+    case "QueryError":
+      start = beginFrame(target, 3, 10,
+        9 +
+        wire.stringSizeMax(message.correlationId) +
+        sizeMaxQueryFailureV2(message.reason),
+      );
+      return writeQueryErrorV2(target, start, message);
+    case "ClusterChanged":
+      start = beginFrame(target, 3, 11,
+        10 +
+        sizeMaxMembers(message.members) +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
+      );
+      return writeClusterChangedV2(target, start, message);
     case "Batch":
-      return 1 + sizeMaxServerBatchV3Items(message.items);
+      start = beginFrame(target, 3, 12, 7 + sizeMaxServerBatchV3Items(message.items));
+      return writeServerBatchV3(target, start, message);
     case "EpochBegan":
-      return 1 + sizeMaxPosition(message.first);
+      start = beginFrame(target, 3, 13, 7 + sizeMaxPosition(message.first));
+      return writeEpochBegan(target, start, message);
     case "WatchAnswer":
-      return 17 + wire.bytesSize(message.result);
+      start = beginFrame(target, 3, 14, 23 + wire.bytesSize(message.result));
+      return writeWatchAnswer(target, start, message);
     case "WatchError":
-      return 5 + sizeMaxQueryFailureV2(message.reason);
+      start = beginFrame(target, 3, 15, 11 + sizeMaxQueryFailureV2(message.reason));
+      return writeWatchErrorV3(target, start, message);
     case "WorkRequest":
-      return 32 + wire.stringSizeMax(message.capability) + wire.bytesSize(message.payload);
+      start = beginFrame(target, 3, 16,
+        38 +
+        wire.stringSizeMax(message.capability) +
+        wire.bytesSize(message.payload),
+      );
+      return writeWorkRequestV3(target, start, message);
+    case "WatchesCurrent":
+    case "WatchRefused":
+      throw wire.notInVersion("message.type", target.used + 6, message.type, 3);
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
 }
 
@@ -4199,6 +4695,221 @@ function sizeMaxHistoryEpochs(value: ReadonlyArray<Position>): number {
   let size = 2;
   for (const item of value) size += sizeMaxPosition(item);
   return size;
+}
+
+function writeSessionCreatedV3(target: wire.Slab, start: number, message: SessionCreated): number {
+  const sessionId = message.sessionId;
+  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
+  const sessionIdLength = sessionIdEnd - (start + 1);
+  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
+  if (sessionIdLength < 1) {
+    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
+  }
+  target.bytes[start] = sessionIdLength;
+  const nonce = message.nonce;
+  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, sessionIdEnd + 8, sessionTimeout, "SessionCreated.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  const history = message.history;
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
+  let historyEnd = serverTimeEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionCreated.history");
+    historyEnd = historyEndField;
+  }
+  return historyEnd;
+}
+
+function writeHistory(target: wire.Slab, start: number, value: History, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a History");
+  try {
+    const indexField = value.index;
+    wire.writeU53(target, start, indexField, ".index");
+    const epochs = value.epochs;
+    const epochsEnd = writeHistoryEpochs(target, start + 8, epochs, ".epochs");
+    const restoreIndex = value.restoreIndex;
+    wire.writeU53(target, epochsEnd, restoreIndex, ".restoreIndex");
+    return epochsEnd + 8;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeHistoryEpochs(target: wire.Slab, start: number, value: ReadonlyArray<Position>, path: string): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count > 64) throw wire.countOutOfRange(path, start, count, "the largest is 64");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as Position;
+      const elementEnd = writePosition(target, offset, item, "");
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+function writeSessionContinuedV3(target: wire.Slab, start: number, message: SessionContinued): number {
+  const nonce = message.nonce;
+  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, start + 8, sessionTimeout, "SessionContinued.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  const history = message.history;
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
+  let historyEnd = serverTimeEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionContinued.history");
+    historyEnd = historyEndField;
+  }
+  return historyEnd;
+}
+
+function writeSessionRejectedV3(target: wire.Slab, start: number, message: SessionRejected): number {
+  const reason = message.reason;
+  target.bytes[start] = tagOfRejectionReasonV2(reason, "SessionRejected.reason", start);
+  const nonce = message.nonce;
+  wire.writeI64(target, start + 1, nonce, "SessionRejected.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
+  const leaderId = message.leaderId;
+  target.bytes[start + 9] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 10;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 12, leaderId, "SessionRejected.leaderId", start + 10);
+    const leaderIdLength = leaderIdEndField - (start + 12);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionRejected.leaderId", start + 10, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(start + 10, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const retryAfter = message.retryAfter;
+  target.bytes[leaderIdEnd] = retryAfter === undefined ? 0 : 1;
+  let retryAfterEnd = leaderIdEnd + 1;
+  if (retryAfter !== undefined) {
+    wire.writeU32(target, leaderIdEnd + 1, retryAfter, "SessionRejected.retryAfter");
+    retryAfterEnd = leaderIdEnd + 5;
+  }
+  const members = message.members;
+  const membersEnd = writeMembers(target, retryAfterEnd, members, "SessionRejected.members");
+  const detail = message.detail;
+  target.bytes[membersEnd] = detail === undefined ? 0 : 1;
+  let detailEnd = membersEnd + 1;
+  if (detail !== undefined) {
+    const detailEndField = wire.writeString(target, membersEnd + 3, detail, "SessionRejected.detail", membersEnd + 1);
+    const detailLength = detailEndField - (membersEnd + 3);
+    if (detailLength > 65535) {
+      throw wire.tooLarge("SessionRejected.detail", membersEnd + 1, detailLength, "bytes", 65535);
+    }
+    if (detailLength > 1024) {
+      throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailLength, "the largest is 1024");
+    }
+    target.view.setUint16(membersEnd + 1, detailLength);
+    detailEnd = detailEndField;
+  }
+  const history = message.history;
+  target.bytes[detailEnd] = history === undefined ? 0 : 1;
+  let historyEnd = detailEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, detailEnd + 1, history, "SessionRejected.history");
+    historyEnd = historyEndField;
+  }
+  return historyEnd;
+}
+
+function writeClientResponseV3(target: wire.Slab, start: number, message: ClientResponse): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "ClientResponse.requestId");
+  if (requestId < 0) throw wire.outOfRange("ClientResponse.requestId", start, requestId, "the smallest is 0");
+  const result = message.result;
+  const resultEnd = wire.writeBytes(target, start + 12, result, "ClientResponse.result", start + 8);
+  const resultLength = resultEnd - (start + 12);
+  if (resultLength > 2147483647) {
+    throw wire.tooLarge("ClientResponse.result", start + 8, resultLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, start + 8, resultLength);
+  const commitIndex = message.commitIndex;
+  wire.writeU53(target, resultEnd, commitIndex, "ClientResponse.commitIndex");
+  const firstIndex = message.firstIndex;
+  target.bytes[resultEnd + 8] = firstIndex === undefined ? 0 : 1;
+  let firstIndexEnd = resultEnd + 9;
+  if (firstIndex !== undefined) {
+    wire.writeU53(target, resultEnd + 9, firstIndex, "ClientResponse.firstIndex");
+    firstIndexEnd = resultEnd + 17;
+  }
+  return firstIndexEnd;
+}
+
+function writeServerRequestV3(target: wire.Slab, start: number, message: ServerRequest): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "ServerRequest.requestId");
+  if (requestId < 0) throw wire.outOfRange("ServerRequest.requestId", start, requestId, "the smallest is 0");
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, start + 12, payload, "ServerRequest.payload", start + 8);
+  const payloadLength = payloadEnd - (start + 12);
+  if (payloadLength > 2147483647) {
+    throw wire.tooLarge("ServerRequest.payload", start + 8, payloadLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, start + 8, payloadLength);
+  const createdAt = message.createdAt;
+  wire.writeI53(target, payloadEnd, createdAt, "ServerRequest.createdAt");
+  const logIndex = message.logIndex;
+  target.bytes[payloadEnd + 8] = logIndex === undefined ? 0 : 1;
+  let logIndexEnd = payloadEnd + 9;
+  if (logIndex !== undefined) {
+    wire.writeU53(target, payloadEnd + 9, logIndex, "ServerRequest.logIndex");
+    logIndexEnd = payloadEnd + 17;
+  }
+  return logIndexEnd;
 }
 
 function sizeMaxRequestFailureV3(value: RequestFailure): number {
@@ -4227,6 +4938,132 @@ function sizeMaxRequestFailureV3(value: RequestFailure): number {
   }
 }
 
+function writeRequestErrorV3(target: wire.Slab, start: number, message: RequestError): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "RequestError.requestId");
+  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
+  const reason = message.reason;
+  const reasonEnd = writeRequestFailureV3(target, start + 8, reason, "RequestError.reason");
+  return reasonEnd;
+}
+
+function writeRequestFailureV3(target: wire.Slab, start: number, value: RequestFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
+  try {
+    switch (value.type) {
+      case "ResponseEvicted":
+        target.bytes[start] = 1;
+        return start + 1;
+      case "NotLeader":
+        target.bytes[start] = 2;
+        return writeRequestFailureV3NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        target.bytes[start] = 3;
+        return writeRequestFailureV3InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        target.bytes[start] = 4;
+        return writeRequestFailureV3Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        target.bytes[start] = 5;
+        return start + 1;
+      case "KeyReused":
+        target.bytes[start] = 6;
+        return start + 1;
+      case "KeysFull":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Unsupported":
+        target.bytes[start] = 8;
+        return writeRequestFailureV3Unsupported(target, start + 1, value);
+      case "AttemptOver":
+        target.bytes[start] = 9;
+        return start + 1;
+      case "RequestIdUsed":
+        throw wire.notInVersion(".type", start, value.type, 3);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeRequestFailureV3NotLeader(target: wire.Slab, start: number, value: RequestFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    target.view.setUint16(start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeRequestFailureV3InvalidRequest(
+  target: wire.Slab,
+  start: number,
+  value: RequestFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  return detailEnd;
+}
+
+function writeRequestFailureV3Overloaded(target: wire.Slab, start: number, value: RequestFailureOverloaded): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
+function writeRequestFailureV3Unsupported(
+  target: wire.Slab,
+  start: number,
+  value: RequestFailureUnsupported,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  return detailEnd;
+}
+
+function writeQueryResponseV3(target: wire.Slab, start: number, message: QueryResponse): number {
+  const correlationId = message.correlationId;
+  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryResponse.correlationId", start);
+  const correlationIdLength = correlationIdEnd - (start + 2);
+  if (correlationIdLength > 65535) {
+    throw wire.tooLarge("QueryResponse.correlationId", start, correlationIdLength, "bytes", 65535);
+  }
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryResponse.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  target.view.setUint16(start, correlationIdLength);
+  const result = message.result;
+  const resultEnd = wire.writeBytes(target, correlationIdEnd + 4, result, "QueryResponse.result", correlationIdEnd);
+  const resultLength = resultEnd - (correlationIdEnd + 4);
+  if (resultLength > 2147483647) {
+    throw wire.tooLarge("QueryResponse.result", correlationIdEnd, resultLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, correlationIdEnd, resultLength);
+  const logIndex = message.logIndex;
+  target.bytes[resultEnd] = logIndex === undefined ? 0 : 1;
+  let logIndexEnd = resultEnd + 1;
+  if (logIndex !== undefined) {
+    wire.writeU53(target, resultEnd + 1, logIndex, "QueryResponse.logIndex");
+    logIndexEnd = resultEnd + 9;
+  }
+  return logIndexEnd;
+}
+
 function sizeMaxServerBatchV3Items(value: ReadonlyArray<ServerMessage>): number {
   if (!wire.isList(value)) return 0;
   let size = 2 + value.length * 4;
@@ -4234,7 +5071,7 @@ function sizeMaxServerBatchV3Items(value: ReadonlyArray<ServerMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerServerMessageV3(message: ServerMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -4294,80 +5131,267 @@ function sizeMaxInnerServerMessageV3(message: ServerMessage): number {
   }
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxServerMessageV4(message: ServerMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeServerBatchV3(target: wire.Slab, start: number, message: ServerBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeServerBatchV3Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeServerBatchV3Items(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<ServerMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ServerMessage;
+      const elementEnd = writeInnerServerMessageV3(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerServerMessageV3(target: wire.Slab, start: number, message: ServerMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
+    switch (message.type) {
+      case "SessionCreated":
+        target.bytes[start] = 1;
+        return writeSessionCreatedV3(target, start + 1, message);
+      case "SessionContinued":
+        target.bytes[start] = 2;
+        return writeSessionContinuedV3(target, start + 1, message);
+      case "SessionRejected":
+        target.bytes[start] = 3;
+        return writeSessionRejectedV3(target, start + 1, message);
+      case "SessionClosed":
+        target.bytes[start] = 4;
+        return writeSessionClosedV2(target, start + 1, message);
+      case "KeepAliveResponse":
+        target.bytes[start] = 5;
+        return writeKeepAliveResponse(target, start + 1, message);
+      case "ClientResponse":
+        target.bytes[start] = 6;
+        return writeClientResponseV3(target, start + 1, message);
+      case "ServerRequest":
+        target.bytes[start] = 7;
+        return writeServerRequestV3(target, start + 1, message);
+      case "RequestError":
+        target.bytes[start] = 8;
+        return writeRequestErrorV3(target, start + 1, message);
+      case "QueryResponse":
+        target.bytes[start] = 9;
+        return writeQueryResponseV3(target, start + 1, message);
+      case "QueryError":
+        target.bytes[start] = 10;
+        return writeQueryErrorV2(target, start + 1, message);
+      case "ClusterChanged":
+        target.bytes[start] = 11;
+        return writeClusterChangedV2(target, start + 1, message);
+      case "EpochBegan":
+        target.bytes[start] = 13;
+        return writeEpochBegan(target, start + 1, message);
+      case "WatchAnswer":
+        target.bytes[start] = 14;
+        return writeWatchAnswer(target, start + 1, message);
+      case "WatchError":
+        target.bytes[start] = 15;
+        return writeWatchErrorV3(target, start + 1, message);
+      case "WorkRequest":
+        target.bytes[start] = 16;
+        return writeWorkRequestV3(target, start + 1, message);
+      case "WatchesCurrent":
+      case "WatchRefused":
+        throw wire.notInVersion(".type", start, message.type, 3);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeEpochBegan(target: wire.Slab, start: number, message: EpochBegan): number {
+  const first = message.first;
+  const firstEnd = writePosition(target, start, first, "EpochBegan.first");
+  return firstEnd;
+}
+
+function writeWatchAnswer(target: wire.Slab, start: number, message: WatchAnswer): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchAnswer.watchId");
+  const result = message.result;
+  const resultEnd = wire.writeBytes(target, start + 8, result, "WatchAnswer.result", start + 4);
+  const resultLength = resultEnd - (start + 8);
+  if (resultLength > 2147483647) {
+    throw wire.tooLarge("WatchAnswer.result", start + 4, resultLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, start + 4, resultLength);
+  const logIndex = message.logIndex;
+  wire.writeU53(target, resultEnd, logIndex, "WatchAnswer.logIndex");
+  return resultEnd + 8;
+}
+
+function writeWatchErrorV3(target: wire.Slab, start: number, message: WatchError): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchError.watchId");
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV2(target, start + 4, reason, "WatchError.reason");
+  return reasonEnd;
+}
+
+function writeWorkRequestV3(target: wire.Slab, start: number, message: WorkRequest): number {
+  if (message.key !== undefined) throw wire.notInVersion("WorkRequest.key", start, message.key, 3);
+  const workId = message.workId;
+  wire.writeU53(target, start, workId, "WorkRequest.workId");
+  const attempt = message.attempt;
+  wire.writeU32(target, start + 8, attempt, "WorkRequest.attempt");
+  if (attempt < 1) throw wire.outOfRange("WorkRequest.attempt", start + 8, attempt, "the smallest is 1");
+  const capability = message.capability;
+  const capabilityEnd = wire.writeString(target, start + 14, capability, "WorkRequest.capability", start + 12);
+  const capabilityLength = capabilityEnd - (start + 14);
+  if (capabilityLength > 65535) {
+    throw wire.tooLarge("WorkRequest.capability", start + 12, capabilityLength, "bytes", 65535);
+  }
+  target.view.setUint16(start + 12, capabilityLength);
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, capabilityEnd + 4, payload, "WorkRequest.payload", capabilityEnd);
+  const payloadLength = payloadEnd - (capabilityEnd + 4);
+  if (payloadLength > 2147483647) {
+    throw wire.tooLarge("WorkRequest.payload", capabilityEnd, payloadLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, capabilityEnd, payloadLength);
+  const timeout = message.timeout;
+  target.bytes[payloadEnd] = timeout === undefined ? 0 : 1;
+  let timeoutEnd = payloadEnd + 1;
+  if (timeout !== undefined) {
+    wire.writeU32(target, payloadEnd + 1, timeout, "WorkRequest.timeout");
+    timeoutEnd = payloadEnd + 5;
+  }
+  const logIndex = message.logIndex;
+  wire.writeU53(target, timeoutEnd, logIndex, "WorkRequest.logIndex");
+  return timeoutEnd + 8;
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeServerMessageV4(target: wire.Slab, message: ServerMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      return (
-        29 +
+      start = beginFrame(target, 4, 1,
+        35 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
         (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeSessionCreatedV4(target, start, message);
     case "SessionContinued":
-      return (
-        28 +
+      start = beginFrame(target, 4, 2,
+        34 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
         (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeSessionContinuedV4(target, start, message);
     case "SessionRejected":
-      return (
-        22 +
+      start = beginFrame(target, 4, 3,
+        28 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
         (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
-        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)),
       );
+      return writeSessionRejectedV3(target, start, message);
     case "SessionClosed":
-      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+      start = beginFrame(target, 4, 4,
+        11 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
+      );
+      return writeSessionClosedV2(target, start, message);
     case "KeepAliveResponse":
-      return 9;
+      start = beginFrame(target, 4, 5, 15);
+      return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      return 30 + wire.bytesSize(message.result);
+      start = beginFrame(target, 4, 6, 36 + wire.bytesSize(message.result));
+      return writeClientResponseV3(target, start, message);
     case "ServerRequest":
-      return 30 + wire.bytesSize(message.payload);
+      start = beginFrame(target, 4, 7, 36 + wire.bytesSize(message.payload));
+      return writeServerRequestV3(target, start, message);
     case "RequestError":
-      return 9 + sizeMaxRequestFailureV4(message.reason);
+      start = beginFrame(target, 4, 8, 15 + sizeMaxRequestFailureV4(message.reason));
+      return writeRequestErrorV4(target, start, message);
     case "QueryResponse":
-      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+      start = beginFrame(target, 4, 9,
+        22 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.result),
+      );
+      return writeQueryResponseV3(target, start, message);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV4(message.reason);
+      start = beginFrame(target, 4, 10,
+        9 +
+        wire.stringSizeMax(message.correlationId) +
+        sizeMaxQueryFailureV4(message.reason),
+      );
+      return writeQueryErrorV4(target, start, message);
     case "ClusterChanged":
-      return (
-        5 +
+      start = beginFrame(target, 4, 11,
+        11 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeClusterChangedV4(target, start, message);
     case "Batch":
-      return 1 + sizeMaxServerBatchV4Items(message.items);
+      start = beginFrame(target, 4, 12, 7 + sizeMaxServerBatchV4Items(message.items));
+      return writeServerBatchV4(target, start, message);
     case "EpochBegan":
-      return 1 + sizeMaxPosition(message.first);
+      start = beginFrame(target, 4, 13, 7 + sizeMaxPosition(message.first));
+      return writeEpochBegan(target, start, message);
     case "WatchAnswer":
-      return 17 + wire.bytesSize(message.result);
+      start = beginFrame(target, 4, 14, 23 + wire.bytesSize(message.result));
+      return writeWatchAnswer(target, start, message);
     case "WatchError":
-      return 5 + sizeMaxQueryFailureV4(message.reason);
+      start = beginFrame(target, 4, 15, 11 + sizeMaxQueryFailureV4(message.reason));
+      return writeWatchErrorV4(target, start, message);
     case "WorkRequest":
-      return (
-        35 +
+      start = beginFrame(target, 4, 16,
+        41 +
         wire.stringSizeMax(message.capability) +
         wire.bytesSize(message.payload) +
         (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
-        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts)),
       );
+      return writeWorkRequestV4(target, start, message);
     case "WatchesCurrent":
-      return 9;
+      start = beginFrame(target, 4, 17, 15);
+      return writeWatchesCurrent(target, start, message);
     case "WatchRefused":
-      return 5 + sizeMaxQueryFailureV4(message.reason);
+      start = beginFrame(target, 4, 18, 11 + sizeMaxQueryFailureV4(message.reason));
+      return writeWatchRefusedV4(target, start, message);
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
 }
 
@@ -4384,6 +5408,186 @@ function sizeMaxServiceSchema(value: ServiceSchema): number {
 function sizeMaxServiceSchemaLayouts(value: ReadonlyArray<number>): number {
   if (!wire.isList(value)) return 0;
   return 2 + value.length * 4;
+}
+
+function writeSessionCreatedV4(target: wire.Slab, start: number, message: SessionCreated): number {
+  const sessionId = message.sessionId;
+  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
+  const sessionIdLength = sessionIdEnd - (start + 1);
+  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
+  if (sessionIdLength < 1) {
+    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
+  }
+  target.bytes[start] = sessionIdLength;
+  const nonce = message.nonce;
+  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, sessionIdEnd + 8, sessionTimeout, "SessionCreated.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  const history = message.history;
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
+  let historyEnd = serverTimeEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionCreated.history");
+    historyEnd = historyEndField;
+  }
+  const identity = message.identity;
+  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
+  let identityEnd = historyEnd + 1;
+  if (identity !== undefined) {
+    const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionCreated.identity");
+    identityEnd = identityEndField;
+  }
+  const schema = message.schema;
+  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
+  let schemaEnd = identityEnd + 1;
+  if (schema !== undefined) {
+    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionCreated.schema");
+    schemaEnd = schemaEndField;
+  }
+  return schemaEnd;
+}
+
+function writeIdentity(target: wire.Slab, start: number, value: Identity, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Identity");
+  try {
+    const owner = value.owner;
+    const ownerEnd = wire.writeString(target, start + 1, owner, ".owner", start);
+    const ownerLength = ownerEnd - (start + 1);
+    if (ownerLength > 255) throw wire.tooLarge(".owner", start, ownerLength, "bytes", 255);
+    target.bytes[start] = ownerLength;
+    const tenant = value.tenant;
+    target.bytes[ownerEnd] = tenant === undefined ? 0 : 1;
+    let tenantEnd = ownerEnd + 1;
+    if (tenant !== undefined) {
+      const tenantEndField = wire.writeString(target, ownerEnd + 2, tenant, ".tenant", ownerEnd + 1);
+      const tenantLength = tenantEndField - (ownerEnd + 2);
+      if (tenantLength > 255) throw wire.tooLarge(".tenant", ownerEnd + 1, tenantLength, "bytes", 255);
+      target.bytes[ownerEnd + 1] = tenantLength;
+      tenantEnd = tenantEndField;
+    }
+    return tenantEnd;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeServiceSchema(target: wire.Slab, start: number, value: ServiceSchema, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a ServiceSchema");
+  try {
+    const oldest = value.oldest;
+    wire.writeU32(target, start, oldest, ".oldest");
+    const active = value.active;
+    wire.writeU32(target, start + 4, active, ".active");
+    const newest = value.newest;
+    wire.writeU32(target, start + 8, newest, ".newest");
+    const layouts = value.layouts;
+    target.bytes[start + 12] = layouts === undefined ? 0 : 1;
+    let layoutsEnd = start + 13;
+    if (layouts !== undefined) {
+      const layoutsEndField = writeServiceSchemaLayouts(target, start + 13, layouts, ".layouts");
+      layoutsEnd = layoutsEndField;
+    }
+    return layoutsEnd;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeServiceSchemaLayouts(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<number>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as number;
+      wire.writeU32(target, offset, item, "");
+      offset += 4;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+function writeSessionContinuedV4(target: wire.Slab, start: number, message: SessionContinued): number {
+  const nonce = message.nonce;
+  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, start + 8, sessionTimeout, "SessionContinued.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  const history = message.history;
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
+  let historyEnd = serverTimeEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionContinued.history");
+    historyEnd = historyEndField;
+  }
+  const identity = message.identity;
+  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
+  let identityEnd = historyEnd + 1;
+  if (identity !== undefined) {
+    const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionContinued.identity");
+    identityEnd = identityEndField;
+  }
+  const schema = message.schema;
+  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
+  let schemaEnd = identityEnd + 1;
+  if (schema !== undefined) {
+    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionContinued.schema");
+    schemaEnd = schemaEndField;
+  }
+  return schemaEnd;
 }
 
 function sizeMaxRequestFailureV4(value: RequestFailure): number {
@@ -4412,6 +5616,120 @@ function sizeMaxRequestFailureV4(value: RequestFailure): number {
   }
 }
 
+function writeRequestErrorV4(target: wire.Slab, start: number, message: RequestError): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "RequestError.requestId");
+  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
+  const reason = message.reason;
+  const reasonEnd = writeRequestFailureV4(target, start + 8, reason, "RequestError.reason");
+  return reasonEnd;
+}
+
+function writeRequestFailureV4(target: wire.Slab, start: number, value: RequestFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
+  try {
+    switch (value.type) {
+      case "ResponseEvicted":
+        target.bytes[start] = 1;
+        return start + 1;
+      case "NotLeader":
+        target.bytes[start] = 2;
+        return writeRequestFailureV4NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        target.bytes[start] = 3;
+        return writeRequestFailureV4InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        target.bytes[start] = 4;
+        return writeRequestFailureV4Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        target.bytes[start] = 5;
+        return start + 1;
+      case "KeyReused":
+        target.bytes[start] = 6;
+        return start + 1;
+      case "KeysFull":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Unsupported":
+        target.bytes[start] = 8;
+        return writeRequestFailureV4Unsupported(target, start + 1, value);
+      case "AttemptOver":
+        target.bytes[start] = 9;
+        return start + 1;
+      case "RequestIdUsed":
+        throw wire.notInVersion(".type", start, value.type, 4);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeRequestFailureV4NotLeader(target: wire.Slab, start: number, value: RequestFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    target.view.setUint16(start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeRequestFailureV4InvalidRequest(
+  target: wire.Slab,
+  start: number,
+  value: RequestFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  const cause = value.cause;
+  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
+  let causeEnd = detailEnd + 1;
+  if (cause !== undefined) {
+    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  return causeEnd;
+}
+
+function tagOfRefusalCause(value: RefusalCause, path: string, offset: number): number {
+  switch (value) {
+    case "AnswerTooNew":
+      return 1;
+    default:
+      throw wire.invalidValue(path, offset, value, "a value of RefusalCause");
+  }
+}
+
+function writeRequestFailureV4Overloaded(target: wire.Slab, start: number, value: RequestFailureOverloaded): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
+function writeRequestFailureV4Unsupported(
+  target: wire.Slab,
+  start: number,
+  value: RequestFailureUnsupported,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  return detailEnd;
+}
+
 function sizeMaxQueryFailureV4(value: QueryFailure): number {
   if (!wire.isObject(value)) return 0;
   switch (value.type) {
@@ -4428,6 +5746,112 @@ function sizeMaxQueryFailureV4(value: QueryFailure): number {
   }
 }
 
+function writeQueryErrorV4(target: wire.Slab, start: number, message: QueryError): number {
+  const correlationId = message.correlationId;
+  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryError.correlationId", start);
+  const correlationIdLength = correlationIdEnd - (start + 2);
+  if (correlationIdLength > 65535) {
+    throw wire.tooLarge("QueryError.correlationId", start, correlationIdLength, "bytes", 65535);
+  }
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  target.view.setUint16(start, correlationIdLength);
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV4(target, correlationIdEnd, reason, "QueryError.reason");
+  return reasonEnd;
+}
+
+function writeQueryFailureV4(target: wire.Slab, start: number, value: QueryFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a QueryFailure");
+  try {
+    switch (value.type) {
+      case "NotLeader":
+        target.bytes[start] = 2;
+        return writeQueryFailureV4NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        target.bytes[start] = 3;
+        return writeQueryFailureV4InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        target.bytes[start] = 4;
+        return writeQueryFailureV4Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        target.bytes[start] = 5;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeQueryFailureV4NotLeader(target: wire.Slab, start: number, value: QueryFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    target.view.setUint16(start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeQueryFailureV4InvalidRequest(
+  target: wire.Slab,
+  start: number,
+  value: QueryFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  const cause = value.cause;
+  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
+  let causeEnd = detailEnd + 1;
+  if (cause !== undefined) {
+    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  return causeEnd;
+}
+
+function writeQueryFailureV4Overloaded(target: wire.Slab, start: number, value: QueryFailureOverloaded): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
+function writeClusterChangedV4(target: wire.Slab, start: number, message: ClusterChanged): number {
+  const members = message.members;
+  const membersEnd = writeMembers(target, start, members, "ClusterChanged.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "ClusterChanged.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("ClusterChanged.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const schema = message.schema;
+  target.bytes[leaderIdEnd] = schema === undefined ? 0 : 1;
+  let schemaEnd = leaderIdEnd + 1;
+  if (schema !== undefined) {
+    const schemaEndField = writeServiceSchema(target, leaderIdEnd + 1, schema, "ClusterChanged.schema");
+    schemaEnd = schemaEndField;
+  }
+  return schemaEnd;
+}
+
 function sizeMaxServerBatchV4Items(value: ReadonlyArray<ServerMessage>): number {
   if (!wire.isList(value)) return 0;
   let size = 2 + value.length * 4;
@@ -4435,7 +5859,7 @@ function sizeMaxServerBatchV4Items(value: ReadonlyArray<ServerMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerServerMessageV4(message: ServerMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -4522,80 +5946,326 @@ function sizeMaxJobPart(value: JobPart): number {
   return 10 + (value.key === undefined ? 0 : wire.stringSizeMax(value.key));
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxServerMessageV5(message: ServerMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeServerBatchV4(target: wire.Slab, start: number, message: ServerBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeServerBatchV4Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeServerBatchV4Items(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<ServerMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ServerMessage;
+      const elementEnd = writeInnerServerMessageV4(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerServerMessageV4(target: wire.Slab, start: number, message: ServerMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
+    switch (message.type) {
+      case "SessionCreated":
+        target.bytes[start] = 1;
+        return writeSessionCreatedV4(target, start + 1, message);
+      case "SessionContinued":
+        target.bytes[start] = 2;
+        return writeSessionContinuedV4(target, start + 1, message);
+      case "SessionRejected":
+        target.bytes[start] = 3;
+        return writeSessionRejectedV3(target, start + 1, message);
+      case "SessionClosed":
+        target.bytes[start] = 4;
+        return writeSessionClosedV2(target, start + 1, message);
+      case "KeepAliveResponse":
+        target.bytes[start] = 5;
+        return writeKeepAliveResponse(target, start + 1, message);
+      case "ClientResponse":
+        target.bytes[start] = 6;
+        return writeClientResponseV3(target, start + 1, message);
+      case "ServerRequest":
+        target.bytes[start] = 7;
+        return writeServerRequestV3(target, start + 1, message);
+      case "RequestError":
+        target.bytes[start] = 8;
+        return writeRequestErrorV4(target, start + 1, message);
+      case "QueryResponse":
+        target.bytes[start] = 9;
+        return writeQueryResponseV3(target, start + 1, message);
+      case "QueryError":
+        target.bytes[start] = 10;
+        return writeQueryErrorV4(target, start + 1, message);
+      case "ClusterChanged":
+        target.bytes[start] = 11;
+        return writeClusterChangedV4(target, start + 1, message);
+      case "EpochBegan":
+        target.bytes[start] = 13;
+        return writeEpochBegan(target, start + 1, message);
+      case "WatchAnswer":
+        target.bytes[start] = 14;
+        return writeWatchAnswer(target, start + 1, message);
+      case "WatchError":
+        target.bytes[start] = 15;
+        return writeWatchErrorV4(target, start + 1, message);
+      case "WorkRequest":
+        target.bytes[start] = 16;
+        return writeWorkRequestV4(target, start + 1, message);
+      case "WatchesCurrent":
+        target.bytes[start] = 17;
+        return writeWatchesCurrent(target, start + 1, message);
+      case "WatchRefused":
+        target.bytes[start] = 18;
+        return writeWatchRefusedV4(target, start + 1, message);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeWatchErrorV4(target: wire.Slab, start: number, message: WatchError): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchError.watchId");
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV4(target, start + 4, reason, "WatchError.reason");
+  return reasonEnd;
+}
+
+function writeWorkRequestV4(target: wire.Slab, start: number, message: WorkRequest): number {
+  const workId = message.workId;
+  wire.writeU53(target, start, workId, "WorkRequest.workId");
+  const attempt = message.attempt;
+  wire.writeU32(target, start + 8, attempt, "WorkRequest.attempt");
+  if (attempt < 1) throw wire.outOfRange("WorkRequest.attempt", start + 8, attempt, "the smallest is 1");
+  const capability = message.capability;
+  const capabilityEnd = wire.writeString(target, start + 14, capability, "WorkRequest.capability", start + 12);
+  const capabilityLength = capabilityEnd - (start + 14);
+  if (capabilityLength > 65535) {
+    throw wire.tooLarge("WorkRequest.capability", start + 12, capabilityLength, "bytes", 65535);
+  }
+  target.view.setUint16(start + 12, capabilityLength);
+  const payload = message.payload;
+  const payloadEnd = wire.writeBytes(target, capabilityEnd + 4, payload, "WorkRequest.payload", capabilityEnd);
+  const payloadLength = payloadEnd - (capabilityEnd + 4);
+  if (payloadLength > 2147483647) {
+    throw wire.tooLarge("WorkRequest.payload", capabilityEnd, payloadLength, "bytes", 2147483647);
+  }
+  wire.setU32(target, capabilityEnd, payloadLength);
+  const timeout = message.timeout;
+  target.bytes[payloadEnd] = timeout === undefined ? 0 : 1;
+  let timeoutEnd = payloadEnd + 1;
+  if (timeout !== undefined) {
+    wire.writeU32(target, payloadEnd + 1, timeout, "WorkRequest.timeout");
+    timeoutEnd = payloadEnd + 5;
+  }
+  const logIndex = message.logIndex;
+  wire.writeU53(target, timeoutEnd, logIndex, "WorkRequest.logIndex");
+  const keyField = message.key;
+  target.bytes[timeoutEnd + 8] = keyField === undefined ? 0 : 1;
+  let keyEnd = timeoutEnd + 9;
+  if (keyField !== undefined) {
+    const keyEndField = wire.writeString(target, timeoutEnd + 10, keyField, "WorkRequest.key", timeoutEnd + 9);
+    const keyLength = keyEndField - (timeoutEnd + 10);
+    if (keyLength > 255) throw wire.tooLarge("WorkRequest.key", timeoutEnd + 9, keyLength, "bytes", 255);
+    if (keyLength < 1) throw wire.lengthOutOfRange("WorkRequest.key", timeoutEnd + 9, keyLength, "the smallest is 1");
+    target.bytes[timeoutEnd + 9] = keyLength;
+    keyEnd = keyEndField;
+  }
+  const parts = message.parts;
+  target.bytes[keyEnd] = parts === undefined ? 0 : 1;
+  let partsEnd = keyEnd + 1;
+  if (parts !== undefined) {
+    const partsEndField = writeWorkRequestV4Parts(target, keyEnd + 1, parts, "WorkRequest.parts");
+    partsEnd = partsEndField;
+  }
+  return partsEnd;
+}
+
+function writeWorkRequestV4Parts(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<JobPart>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as JobPart;
+      const elementEnd = writeJobPart(target, offset, item, "");
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+function writeJobPart(target: wire.Slab, start: number, value: JobPart, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a JobPart");
+  try {
+    const workId = value.workId;
+    wire.writeU53(target, start, workId, ".workId");
+    const keyField = value.key;
+    target.bytes[start + 8] = keyField === undefined ? 0 : 1;
+    let keyEnd = start + 9;
+    if (keyField !== undefined) {
+      const keyEndField = wire.writeString(target, start + 10, keyField, ".key", start + 9);
+      const keyLength = keyEndField - (start + 10);
+      if (keyLength > 255) throw wire.tooLarge(".key", start + 9, keyLength, "bytes", 255);
+      if (keyLength < 1) throw wire.lengthOutOfRange(".key", start + 9, keyLength, "the smallest is 1");
+      target.bytes[start + 9] = keyLength;
+      keyEnd = keyEndField;
+    }
+    return keyEnd;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeWatchesCurrent(target: wire.Slab, start: number, message: WatchesCurrent): number {
+  const logIndex = message.logIndex;
+  wire.writeU53(target, start, logIndex, "WatchesCurrent.logIndex");
+  return start + 8;
+}
+
+function writeWatchRefusedV4(target: wire.Slab, start: number, message: WatchRefused): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchRefused.watchId");
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV4(target, start + 4, reason, "WatchRefused.reason");
+  return reasonEnd;
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeServerMessageV5(target: wire.Slab, message: ServerMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      return (
-        29 +
+      start = beginFrame(target, 5, 1,
+        35 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
         (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeSessionCreatedV4(target, start, message);
     case "SessionContinued":
-      return (
-        28 +
+      start = beginFrame(target, 5, 2,
+        34 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
         (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeSessionContinuedV4(target, start, message);
     case "SessionRejected":
-      return (
-        22 +
+      start = beginFrame(target, 5, 3,
+        28 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
         (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
-        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)),
       );
+      return writeSessionRejectedV3(target, start, message);
     case "SessionClosed":
-      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+      start = beginFrame(target, 5, 4,
+        11 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
+      );
+      return writeSessionClosedV2(target, start, message);
     case "KeepAliveResponse":
-      return 9;
+      start = beginFrame(target, 5, 5, 15);
+      return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      return 30 + wire.bytesSize(message.result);
+      start = beginFrame(target, 5, 6, 36 + wire.bytesSize(message.result));
+      return writeClientResponseV3(target, start, message);
     case "ServerRequest":
-      return 30 + wire.bytesSize(message.payload);
+      start = beginFrame(target, 5, 7, 36 + wire.bytesSize(message.payload));
+      return writeServerRequestV3(target, start, message);
     case "RequestError":
-      return 9 + sizeMaxRequestFailureV5(message.reason);
+      start = beginFrame(target, 5, 8, 15 + sizeMaxRequestFailureV5(message.reason));
+      return writeRequestErrorV5(target, start, message);
     case "QueryResponse":
-      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+      start = beginFrame(target, 5, 9,
+        22 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.result),
+      );
+      return writeQueryResponseV3(target, start, message);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV5(message.reason);
+      start = beginFrame(target, 5, 10,
+        9 +
+        wire.stringSizeMax(message.correlationId) +
+        sizeMaxQueryFailureV5(message.reason),
+      );
+      return writeQueryErrorV5(target, start, message);
     case "ClusterChanged":
-      return (
-        5 +
+      start = beginFrame(target, 5, 11,
+        11 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeClusterChangedV4(target, start, message);
     case "Batch":
-      return 1 + sizeMaxServerBatchV5Items(message.items);
+      start = beginFrame(target, 5, 12, 7 + sizeMaxServerBatchV5Items(message.items));
+      return writeServerBatchV5(target, start, message);
     case "EpochBegan":
-      return 1 + sizeMaxPosition(message.first);
+      start = beginFrame(target, 5, 13, 7 + sizeMaxPosition(message.first));
+      return writeEpochBegan(target, start, message);
     case "WatchAnswer":
-      return 17 + wire.bytesSize(message.result);
+      start = beginFrame(target, 5, 14, 23 + wire.bytesSize(message.result));
+      return writeWatchAnswer(target, start, message);
     case "WatchError":
-      return 5 + sizeMaxQueryFailureV5(message.reason);
+      start = beginFrame(target, 5, 15, 11 + sizeMaxQueryFailureV5(message.reason));
+      return writeWatchErrorV5(target, start, message);
     case "WorkRequest":
-      return (
-        35 +
+      start = beginFrame(target, 5, 16,
+        41 +
         wire.stringSizeMax(message.capability) +
         wire.bytesSize(message.payload) +
         (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
-        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts)),
       );
+      return writeWorkRequestV4(target, start, message);
     case "WatchesCurrent":
-      return 9;
+      start = beginFrame(target, 5, 17, 15);
+      return writeWatchesCurrent(target, start, message);
     case "WatchRefused":
-      return 5 + sizeMaxQueryFailureV5(message.reason);
+      start = beginFrame(target, 5, 18, 11 + sizeMaxQueryFailureV5(message.reason));
+      return writeWatchRefusedV5(target, start, message);
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
 }
 
@@ -4630,6 +6300,197 @@ function sizeMaxRefusal(value: Refusal): number {
   return 19 + wire.stringSizeMax(value.detail) + (value.limit === undefined ? 0 : wire.stringSizeMax(value.limit));
 }
 
+function writeRequestErrorV5(target: wire.Slab, start: number, message: RequestError): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "RequestError.requestId");
+  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
+  const reason = message.reason;
+  const reasonEnd = writeRequestFailureV5(target, start + 8, reason, "RequestError.reason");
+  return reasonEnd;
+}
+
+function writeRequestFailureV5(target: wire.Slab, start: number, value: RequestFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
+  try {
+    switch (value.type) {
+      case "ResponseEvicted":
+        target.bytes[start] = 1;
+        return start + 1;
+      case "NotLeader":
+        target.bytes[start] = 2;
+        return writeRequestFailureV5NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        target.bytes[start] = 3;
+        return writeRequestFailureV5InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        target.bytes[start] = 4;
+        return writeRequestFailureV5Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        target.bytes[start] = 5;
+        return start + 1;
+      case "KeyReused":
+        target.bytes[start] = 6;
+        return start + 1;
+      case "KeysFull":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Unsupported":
+        target.bytes[start] = 8;
+        return writeRequestFailureV5Unsupported(target, start + 1, value);
+      case "AttemptOver":
+        target.bytes[start] = 9;
+        return start + 1;
+      case "RequestIdUsed":
+        throw wire.notInVersion(".type", start, value.type, 5);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeRequestFailureV5NotLeader(target: wire.Slab, start: number, value: RequestFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    target.view.setUint16(start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeRequestFailureV5InvalidRequest(
+  target: wire.Slab,
+  start: number,
+  value: RequestFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  const cause = value.cause;
+  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
+  let causeEnd = detailEnd + 1;
+  if (cause !== undefined) {
+    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  const refusal = value.refusal;
+  target.bytes[causeEnd] = refusal === undefined ? 0 : 1;
+  let refusalEnd = causeEnd + 1;
+  if (refusal !== undefined) {
+    const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
+    refusalEnd = refusalEndField;
+  }
+  return refusalEnd;
+}
+
+function writeRefusal(target: wire.Slab, start: number, value: Refusal, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Refusal");
+  try {
+    const kind = value.kind;
+    target.bytes[start] = tagOfRefusalKind(kind, ".kind", start);
+    const detail = value.detail;
+    const detailEnd = wire.writeString(target, start + 3, detail, ".detail", start + 1);
+    const detailLength = detailEnd - (start + 3);
+    if (detailLength > 65535) throw wire.tooLarge(".detail", start + 1, detailLength, "bytes", 65535);
+    if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start + 1, detailLength, "the largest is 1024");
+    target.view.setUint16(start + 1, detailLength);
+    const limit = value.limit;
+    target.bytes[detailEnd] = limit === undefined ? 0 : 1;
+    let limitEnd = detailEnd + 1;
+    if (limit !== undefined) {
+      const limitEndField = wire.writeString(target, detailEnd + 2, limit, ".limit", detailEnd + 1);
+      const limitLength = limitEndField - (detailEnd + 2);
+      if (limitLength > 255) throw wire.tooLarge(".limit", detailEnd + 1, limitLength, "bytes", 255);
+      target.bytes[detailEnd + 1] = limitLength;
+      limitEnd = limitEndField;
+    }
+    const retryAfter = value.retryAfter;
+    target.bytes[limitEnd] = retryAfter === undefined ? 0 : 1;
+    let retryAfterEnd = limitEnd + 1;
+    if (retryAfter !== undefined) {
+      wire.writeU53(target, limitEnd + 1, retryAfter, ".retryAfter");
+      retryAfterEnd = limitEnd + 9;
+    }
+    const activeVersion = value.activeVersion;
+    target.bytes[retryAfterEnd] = activeVersion === undefined ? 0 : 1;
+    let activeVersionEnd = retryAfterEnd + 1;
+    if (activeVersion !== undefined) {
+      wire.writeU32(target, retryAfterEnd + 1, activeVersion, ".activeVersion");
+      activeVersionEnd = retryAfterEnd + 5;
+    }
+    return activeVersionEnd;
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function tagOfRefusalKind(value: RefusalKind, path: string, offset: number): number {
+  if (wire.isUnknownTag(value)) {
+    if (!Number.isInteger(value.unknown) || value.unknown < 0 || value.unknown > 255) {
+      throw wire.invalidValue(`${path}.unknown`, offset, value.unknown, "an integer from 0 to 255");
+    }
+    return value.unknown;
+  }
+  switch (value) {
+    case "Declined":
+      return 1;
+    case "Forbidden":
+      return 2;
+    case "Overloaded":
+      return 3;
+    case "Full":
+      return 4;
+    case "Migrating":
+      return 5;
+    case "Bug":
+      return 6;
+    case "HandlerFault":
+      return 7;
+    case "AnswerTooNew":
+      return 8;
+    case "NotInActiveVersion":
+      return 9;
+    default:
+      throw wire.invalidValue(path, offset, value, "a value of RefusalKind");
+  }
+}
+
+function writeRequestFailureV5Overloaded(target: wire.Slab, start: number, value: RequestFailureOverloaded): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
+function writeRequestFailureV5Unsupported(
+  target: wire.Slab,
+  start: number,
+  value: RequestFailureUnsupported,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  const refusal = value.refusal;
+  target.bytes[detailEnd] = refusal === undefined ? 0 : 1;
+  let refusalEnd = detailEnd + 1;
+  if (refusal !== undefined) {
+    const refusalEndField = writeRefusal(target, detailEnd + 1, refusal, ".refusal");
+    refusalEnd = refusalEndField;
+  }
+  return refusalEnd;
+}
+
 function sizeMaxQueryFailureV5(value: QueryFailure): number {
   if (!wire.isObject(value)) return 0;
   switch (value.type) {
@@ -4646,6 +6507,94 @@ function sizeMaxQueryFailureV5(value: QueryFailure): number {
   }
 }
 
+function writeQueryErrorV5(target: wire.Slab, start: number, message: QueryError): number {
+  const correlationId = message.correlationId;
+  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryError.correlationId", start);
+  const correlationIdLength = correlationIdEnd - (start + 2);
+  if (correlationIdLength > 65535) {
+    throw wire.tooLarge("QueryError.correlationId", start, correlationIdLength, "bytes", 65535);
+  }
+  if (correlationIdLength < 1) {
+    throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
+  }
+  target.view.setUint16(start, correlationIdLength);
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV5(target, correlationIdEnd, reason, "QueryError.reason");
+  return reasonEnd;
+}
+
+function writeQueryFailureV5(target: wire.Slab, start: number, value: QueryFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a QueryFailure");
+  try {
+    switch (value.type) {
+      case "NotLeader":
+        target.bytes[start] = 2;
+        return writeQueryFailureV5NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        target.bytes[start] = 3;
+        return writeQueryFailureV5InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        target.bytes[start] = 4;
+        return writeQueryFailureV5Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        target.bytes[start] = 5;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeQueryFailureV5NotLeader(target: wire.Slab, start: number, value: QueryFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    target.view.setUint16(start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeQueryFailureV5InvalidRequest(
+  target: wire.Slab,
+  start: number,
+  value: QueryFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  const cause = value.cause;
+  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
+  let causeEnd = detailEnd + 1;
+  if (cause !== undefined) {
+    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  const refusal = value.refusal;
+  target.bytes[causeEnd] = refusal === undefined ? 0 : 1;
+  let refusalEnd = causeEnd + 1;
+  if (refusal !== undefined) {
+    const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
+    refusalEnd = refusalEndField;
+  }
+  return refusalEnd;
+}
+
+function writeQueryFailureV5Overloaded(target: wire.Slab, start: number, value: QueryFailureOverloaded): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
 function sizeMaxServerBatchV5Items(value: ReadonlyArray<ServerMessage>): number {
   if (!wire.isList(value)) return 0;
   let size = 2 + value.length * 4;
@@ -4653,7 +6602,7 @@ function sizeMaxServerBatchV5Items(value: ReadonlyArray<ServerMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerServerMessageV5(message: ServerMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -4728,80 +6677,224 @@ function sizeMaxInnerServerMessageV5(message: ServerMessage): number {
   }
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxServerMessageV6(message: ServerMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeServerBatchV5(target: wire.Slab, start: number, message: ServerBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeServerBatchV5Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeServerBatchV5Items(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<ServerMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ServerMessage;
+      const elementEnd = writeInnerServerMessageV5(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerServerMessageV5(target: wire.Slab, start: number, message: ServerMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
+    switch (message.type) {
+      case "SessionCreated":
+        target.bytes[start] = 1;
+        return writeSessionCreatedV4(target, start + 1, message);
+      case "SessionContinued":
+        target.bytes[start] = 2;
+        return writeSessionContinuedV4(target, start + 1, message);
+      case "SessionRejected":
+        target.bytes[start] = 3;
+        return writeSessionRejectedV3(target, start + 1, message);
+      case "SessionClosed":
+        target.bytes[start] = 4;
+        return writeSessionClosedV2(target, start + 1, message);
+      case "KeepAliveResponse":
+        target.bytes[start] = 5;
+        return writeKeepAliveResponse(target, start + 1, message);
+      case "ClientResponse":
+        target.bytes[start] = 6;
+        return writeClientResponseV3(target, start + 1, message);
+      case "ServerRequest":
+        target.bytes[start] = 7;
+        return writeServerRequestV3(target, start + 1, message);
+      case "RequestError":
+        target.bytes[start] = 8;
+        return writeRequestErrorV5(target, start + 1, message);
+      case "QueryResponse":
+        target.bytes[start] = 9;
+        return writeQueryResponseV3(target, start + 1, message);
+      case "QueryError":
+        target.bytes[start] = 10;
+        return writeQueryErrorV5(target, start + 1, message);
+      case "ClusterChanged":
+        target.bytes[start] = 11;
+        return writeClusterChangedV4(target, start + 1, message);
+      case "EpochBegan":
+        target.bytes[start] = 13;
+        return writeEpochBegan(target, start + 1, message);
+      case "WatchAnswer":
+        target.bytes[start] = 14;
+        return writeWatchAnswer(target, start + 1, message);
+      case "WatchError":
+        target.bytes[start] = 15;
+        return writeWatchErrorV5(target, start + 1, message);
+      case "WorkRequest":
+        target.bytes[start] = 16;
+        return writeWorkRequestV4(target, start + 1, message);
+      case "WatchesCurrent":
+        target.bytes[start] = 17;
+        return writeWatchesCurrent(target, start + 1, message);
+      case "WatchRefused":
+        target.bytes[start] = 18;
+        return writeWatchRefusedV5(target, start + 1, message);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeWatchErrorV5(target: wire.Slab, start: number, message: WatchError): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchError.watchId");
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV5(target, start + 4, reason, "WatchError.reason");
+  return reasonEnd;
+}
+
+function writeWatchRefusedV5(target: wire.Slab, start: number, message: WatchRefused): number {
+  const watchId = message.watchId;
+  wire.writeU32(target, start, watchId, "WatchRefused.watchId");
+  const reason = message.reason;
+  const reasonEnd = writeQueryFailureV5(target, start + 4, reason, "WatchRefused.reason");
+  return reasonEnd;
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeServerMessageV6(target: wire.Slab, message: ServerMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      return (
-        29 +
+      start = beginFrame(target, 6, 1,
+        35 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
         (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeSessionCreatedV4(target, start, message);
     case "SessionContinued":
-      return (
-        28 +
+      start = beginFrame(target, 6, 2,
+        34 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
         (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeSessionContinuedV4(target, start, message);
     case "SessionRejected":
-      return (
-        22 +
+      start = beginFrame(target, 6, 3,
+        28 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
         (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
-        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)),
       );
+      return writeSessionRejectedV3(target, start, message);
     case "SessionClosed":
-      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+      start = beginFrame(target, 6, 4,
+        11 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
+      );
+      return writeSessionClosedV2(target, start, message);
     case "KeepAliveResponse":
-      return 9;
+      start = beginFrame(target, 6, 5, 15);
+      return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      return 30 + wire.bytesSize(message.result);
+      start = beginFrame(target, 6, 6, 36 + wire.bytesSize(message.result));
+      return writeClientResponseV3(target, start, message);
     case "ServerRequest":
-      return 30 + wire.bytesSize(message.payload);
+      start = beginFrame(target, 6, 7, 36 + wire.bytesSize(message.payload));
+      return writeServerRequestV3(target, start, message);
     case "RequestError":
-      return 9 + sizeMaxRequestFailureV5(message.reason);
+      start = beginFrame(target, 6, 8, 15 + sizeMaxRequestFailureV5(message.reason));
+      return writeRequestErrorV5(target, start, message);
     case "QueryResponse":
-      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+      start = beginFrame(target, 6, 9,
+        22 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.result),
+      );
+      return writeQueryResponseV3(target, start, message);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV5(message.reason);
+      start = beginFrame(target, 6, 10,
+        9 +
+        wire.stringSizeMax(message.correlationId) +
+        sizeMaxQueryFailureV5(message.reason),
+      );
+      return writeQueryErrorV5(target, start, message);
     case "ClusterChanged":
-      return (
-        5 +
+      start = beginFrame(target, 6, 11,
+        11 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeClusterChangedV4(target, start, message);
     case "Batch":
-      return 1 + sizeMaxServerBatchV6Items(message.items);
+      start = beginFrame(target, 6, 12, 7 + sizeMaxServerBatchV6Items(message.items));
+      return writeServerBatchV6(target, start, message);
     case "EpochBegan":
-      return 1 + sizeMaxPosition(message.first);
+      start = beginFrame(target, 6, 13, 7 + sizeMaxPosition(message.first));
+      return writeEpochBegan(target, start, message);
     case "WatchAnswer":
-      return 17 + wire.bytesSize(message.result);
+      start = beginFrame(target, 6, 14, 23 + wire.bytesSize(message.result));
+      return writeWatchAnswer(target, start, message);
     case "WatchError":
-      return 5 + sizeMaxQueryFailureV5(message.reason);
+      start = beginFrame(target, 6, 15, 11 + sizeMaxQueryFailureV5(message.reason));
+      return writeWatchErrorV5(target, start, message);
     case "WorkRequest":
-      return (
-        35 +
+      start = beginFrame(target, 6, 16,
+        41 +
         wire.stringSizeMax(message.capability) +
         wire.bytesSize(message.payload) +
         (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
-        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts)),
       );
+      return writeWorkRequestV4(target, start, message);
     case "WatchesCurrent":
-      return 9;
+      start = beginFrame(target, 6, 17, 15);
+      return writeWatchesCurrent(target, start, message);
     case "WatchRefused":
-      return 5 + sizeMaxQueryFailureV5(message.reason);
+      start = beginFrame(target, 6, 18, 11 + sizeMaxQueryFailureV5(message.reason));
+      return writeWatchRefusedV5(target, start, message);
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
 }
 
@@ -4812,7 +6905,7 @@ function sizeMaxServerBatchV6Items(value: ReadonlyArray<ServerMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerServerMessageV6(message: ServerMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -4887,81 +6980,333 @@ function sizeMaxInnerServerMessageV6(message: ServerMessage): number {
   }
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
-function sizeMaxServerMessageV7(message: ServerMessage): number {
-  if (!wire.isObject(message)) return 0;
+function writeServerBatchV6(target: wire.Slab, start: number, message: ServerBatch): number {
+  const itemsField = message.items;
+  const itemsEnd = writeServerBatchV6Items(target, start, itemsField, "Batch.items");
+  return itemsEnd;
+}
+
+function writeServerBatchV6Items(
+  target: wire.Slab,
+  start: number,
+  value: ReadonlyArray<ServerMessage>,
+  path: string,
+): number {
+  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
+  const count = value.length;
+  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
+  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
+  target.view.setUint16(start, count);
+  let offset = start + 2;
+  let index = 0;
+  try {
+    for (; index < count; index++) {
+      const item = value[index] as ServerMessage;
+      const elementEnd = writeInnerServerMessageV6(target, offset + 4, item, "");
+      const elementLength = elementEnd - (offset + 4);
+      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
+      wire.setU32(target, offset, elementLength);
+      offset = elementEnd;
+    }
+  } catch (error) {
+    throw wire.within(error, `${path}[${index}]`);
+  }
+  return offset;
+}
+
+/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
+function writeInnerServerMessageV6(target: wire.Slab, start: number, message: ServerMessage, path: string): number {
+  try {
+    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
+    switch (message.type) {
+      case "SessionCreated":
+        target.bytes[start] = 1;
+        return writeSessionCreatedV4(target, start + 1, message);
+      case "SessionContinued":
+        target.bytes[start] = 2;
+        return writeSessionContinuedV4(target, start + 1, message);
+      case "SessionRejected":
+        target.bytes[start] = 3;
+        return writeSessionRejectedV3(target, start + 1, message);
+      case "SessionClosed":
+        target.bytes[start] = 4;
+        return writeSessionClosedV2(target, start + 1, message);
+      case "KeepAliveResponse":
+        target.bytes[start] = 5;
+        return writeKeepAliveResponse(target, start + 1, message);
+      case "ClientResponse":
+        target.bytes[start] = 6;
+        return writeClientResponseV3(target, start + 1, message);
+      case "ServerRequest":
+        target.bytes[start] = 7;
+        return writeServerRequestV3(target, start + 1, message);
+      case "RequestError":
+        target.bytes[start] = 8;
+        return writeRequestErrorV5(target, start + 1, message);
+      case "QueryResponse":
+        target.bytes[start] = 9;
+        return writeQueryResponseV3(target, start + 1, message);
+      case "QueryError":
+        target.bytes[start] = 10;
+        return writeQueryErrorV5(target, start + 1, message);
+      case "ClusterChanged":
+        target.bytes[start] = 11;
+        return writeClusterChangedV4(target, start + 1, message);
+      case "EpochBegan":
+        target.bytes[start] = 13;
+        return writeEpochBegan(target, start + 1, message);
+      case "WatchAnswer":
+        target.bytes[start] = 14;
+        return writeWatchAnswer(target, start + 1, message);
+      case "WatchError":
+        target.bytes[start] = 15;
+        return writeWatchErrorV5(target, start + 1, message);
+      case "WorkRequest":
+        target.bytes[start] = 16;
+        return writeWorkRequestV4(target, start + 1, message);
+      case "WatchesCurrent":
+        target.bytes[start] = 17;
+        return writeWatchesCurrent(target, start + 1, message);
+      case "WatchRefused":
+        target.bytes[start] = 18;
+        return writeWatchRefusedV5(target, start + 1, message);
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+/** Reserves the bytes of a message, writes its frame, and returns where it ends. */
+function writeServerMessageV7(target: wire.Slab, message: ServerMessage): number {
+  let start: number;
+  if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      return (
-        31 +
+      start = beginFrame(target, 7, 1,
+        37 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
         (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeSessionCreatedV7(target, start, message);
     case "SessionContinued":
-      return (
-        30 +
+      start = beginFrame(target, 7, 2,
+        36 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         (message.history === undefined ? 0 : sizeMaxHistory(message.history)) +
         (message.identity === undefined ? 0 : sizeMaxIdentity(message.identity)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeSessionContinuedV7(target, start, message);
     case "SessionRejected":
-      return (
-        22 +
+      start = beginFrame(target, 7, 3,
+        28 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
         (message.detail === undefined ? 0 : wire.stringSizeMax(message.detail)) +
-        (message.history === undefined ? 0 : sizeMaxHistory(message.history))
+        (message.history === undefined ? 0 : sizeMaxHistory(message.history)),
       );
+      return writeSessionRejectedV3(target, start, message);
     case "SessionClosed":
-      return 5 + (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId));
+      start = beginFrame(target, 7, 4,
+        11 +
+        (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
+      );
+      return writeSessionClosedV2(target, start, message);
     case "KeepAliveResponse":
-      return 9;
+      start = beginFrame(target, 7, 5, 15);
+      return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      return 30 + wire.bytesSize(message.result);
+      start = beginFrame(target, 7, 6, 36 + wire.bytesSize(message.result));
+      return writeClientResponseV3(target, start, message);
     case "ServerRequest":
-      return 30 + wire.bytesSize(message.payload);
+      start = beginFrame(target, 7, 7, 36 + wire.bytesSize(message.payload));
+      return writeServerRequestV3(target, start, message);
     case "RequestError":
-      return 9 + sizeMaxRequestFailureV7(message.reason);
+      start = beginFrame(target, 7, 8, 15 + sizeMaxRequestFailureV7(message.reason));
+      return writeRequestErrorV7(target, start, message);
     case "QueryResponse":
-      return 16 + wire.stringSizeMax(message.correlationId) + wire.bytesSize(message.result);
+      start = beginFrame(target, 7, 9,
+        22 +
+        wire.stringSizeMax(message.correlationId) +
+        wire.bytesSize(message.result),
+      );
+      return writeQueryResponseV3(target, start, message);
     case "QueryError":
-      return 3 + wire.stringSizeMax(message.correlationId) + sizeMaxQueryFailureV5(message.reason);
+      start = beginFrame(target, 7, 10,
+        9 +
+        wire.stringSizeMax(message.correlationId) +
+        sizeMaxQueryFailureV5(message.reason),
+      );
+      return writeQueryErrorV5(target, start, message);
     case "ClusterChanged":
-      return (
-        5 +
+      start = beginFrame(target, 7, 11,
+        11 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
-        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema))
+        (message.schema === undefined ? 0 : sizeMaxServiceSchema(message.schema)),
       );
+      return writeClusterChangedV4(target, start, message);
     case "Batch":
-      return 1 + sizeMaxServerBatchV7Items(message.items);
+      start = beginFrame(target, 7, 12, 7 + sizeMaxServerBatchV7Items(message.items));
+      return writeServerBatchV7(target, start, message);
     case "EpochBegan":
-      return 1 + sizeMaxPosition(message.first);
+      start = beginFrame(target, 7, 13, 7 + sizeMaxPosition(message.first));
+      return writeEpochBegan(target, start, message);
     case "WatchAnswer":
-      return 17 + wire.bytesSize(message.result);
+      start = beginFrame(target, 7, 14, 23 + wire.bytesSize(message.result));
+      return writeWatchAnswer(target, start, message);
     case "WatchError":
-      return 5 + sizeMaxQueryFailureV5(message.reason);
+      start = beginFrame(target, 7, 15, 11 + sizeMaxQueryFailureV5(message.reason));
+      return writeWatchErrorV5(target, start, message);
     case "WorkRequest":
-      return (
-        35 +
+      start = beginFrame(target, 7, 16,
+        41 +
         wire.stringSizeMax(message.capability) +
         wire.bytesSize(message.payload) +
         (message.key === undefined ? 0 : wire.stringSizeMax(message.key)) +
-        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts))
+        (message.parts === undefined ? 0 : sizeMaxWorkRequestV4Parts(message.parts)),
       );
+      return writeWorkRequestV4(target, start, message);
     case "WatchesCurrent":
-      return 9;
+      start = beginFrame(target, 7, 17, 15);
+      return writeWatchesCurrent(target, start, message);
     case "WatchRefused":
-      return 5 + sizeMaxQueryFailureV5(message.reason);
+      start = beginFrame(target, 7, 18, 11 + sizeMaxQueryFailureV5(message.reason));
+      return writeWatchRefusedV5(target, start, message);
     default:
-      return 0;
+      throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");
   }
+}
+
+function writeSessionCreatedV7(target: wire.Slab, start: number, message: SessionCreated): number {
+  const sessionId = message.sessionId;
+  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
+  const sessionIdLength = sessionIdEnd - (start + 1);
+  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
+  if (sessionIdLength < 1) {
+    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
+  }
+  target.bytes[start] = sessionIdLength;
+  const nonce = message.nonce;
+  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, sessionIdEnd + 8, sessionTimeout, "SessionCreated.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  const history = message.history;
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
+  let historyEnd = serverTimeEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionCreated.history");
+    historyEnd = historyEndField;
+  }
+  const identity = message.identity;
+  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
+  let identityEnd = historyEnd + 1;
+  if (identity !== undefined) {
+    const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionCreated.identity");
+    identityEnd = identityEndField;
+  }
+  const schema = message.schema;
+  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
+  let schemaEnd = identityEnd + 1;
+  if (schema !== undefined) {
+    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionCreated.schema");
+    schemaEnd = schemaEndField;
+  }
+  const hasEndHandler = message.hasEndHandler;
+  target.bytes[schemaEnd] = hasEndHandler === undefined ? 0 : 1;
+  let hasEndHandlerEnd = schemaEnd + 1;
+  if (hasEndHandler !== undefined) {
+    wire.writeBool(target, schemaEnd + 1, hasEndHandler, "SessionCreated.hasEndHandler");
+    hasEndHandlerEnd = schemaEnd + 2;
+  }
+  return hasEndHandlerEnd;
+}
+
+function writeSessionContinuedV7(target: wire.Slab, start: number, message: SessionContinued): number {
+  const nonce = message.nonce;
+  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
+  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
+  const sessionTimeout = message.sessionTimeout;
+  wire.writeU32(target, start + 8, sessionTimeout, "SessionContinued.sessionTimeout");
+  const members = message.members;
+  const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
+  const leaderId = message.leaderId;
+  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = membersEnd + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
+    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
+    if (leaderIdLength > 65535) {
+      throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
+    }
+    target.view.setUint16(membersEnd + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  const serverTime = message.serverTime;
+  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
+  let serverTimeEnd = leaderIdEnd + 1;
+  if (serverTime !== undefined) {
+    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
+    serverTimeEnd = leaderIdEnd + 9;
+  }
+  const history = message.history;
+  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
+  let historyEnd = serverTimeEnd + 1;
+  if (history !== undefined) {
+    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionContinued.history");
+    historyEnd = historyEndField;
+  }
+  const identity = message.identity;
+  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
+  let identityEnd = historyEnd + 1;
+  if (identity !== undefined) {
+    const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionContinued.identity");
+    identityEnd = identityEndField;
+  }
+  const schema = message.schema;
+  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
+  let schemaEnd = identityEnd + 1;
+  if (schema !== undefined) {
+    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionContinued.schema");
+    schemaEnd = schemaEndField;
+  }
+  const hasEndHandler = message.hasEndHandler;
+  target.bytes[schemaEnd] = hasEndHandler === undefined ? 0 : 1;
+  let hasEndHandlerEnd = schemaEnd + 1;
+  if (hasEndHandler !== undefined) {
+    wire.writeBool(target, schemaEnd + 1, hasEndHandler, "SessionContinued.hasEndHandler");
+    hasEndHandlerEnd = schemaEnd + 2;
+  }
+  return hasEndHandlerEnd;
 }
 
 function sizeMaxRequestFailureV7(value: RequestFailure): number {
@@ -4992,6 +7337,126 @@ function sizeMaxRequestFailureV7(value: RequestFailure): number {
   }
 }
 
+function writeRequestErrorV7(target: wire.Slab, start: number, message: RequestError): number {
+  const requestId = message.requestId;
+  wire.writeI53(target, start, requestId, "RequestError.requestId");
+  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
+  const reason = message.reason;
+  const reasonEnd = writeRequestFailureV7(target, start + 8, reason, "RequestError.reason");
+  return reasonEnd;
+}
+
+function writeRequestFailureV7(target: wire.Slab, start: number, value: RequestFailure, path: string): number {
+  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
+  try {
+    switch (value.type) {
+      case "ResponseEvicted":
+        target.bytes[start] = 1;
+        return start + 1;
+      case "NotLeader":
+        target.bytes[start] = 2;
+        return writeRequestFailureV7NotLeader(target, start + 1, value);
+      case "InvalidRequest":
+        target.bytes[start] = 3;
+        return writeRequestFailureV7InvalidRequest(target, start + 1, value);
+      case "Overloaded":
+        target.bytes[start] = 4;
+        return writeRequestFailureV7Overloaded(target, start + 1, value);
+      case "SessionExpired":
+        target.bytes[start] = 5;
+        return start + 1;
+      case "KeyReused":
+        target.bytes[start] = 6;
+        return start + 1;
+      case "KeysFull":
+        target.bytes[start] = 7;
+        return start + 1;
+      case "Unsupported":
+        target.bytes[start] = 8;
+        return writeRequestFailureV7Unsupported(target, start + 1, value);
+      case "AttemptOver":
+        target.bytes[start] = 9;
+        return start + 1;
+      case "RequestIdUsed":
+        target.bytes[start] = 10;
+        return start + 1;
+      default:
+        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
+    }
+  } catch (error) {
+    throw wire.within(error, path);
+  }
+}
+
+function writeRequestFailureV7NotLeader(target: wire.Slab, start: number, value: RequestFailureNotLeader): number {
+  const leaderId = value.leaderId;
+  target.bytes[start] = leaderId === undefined ? 0 : 1;
+  let leaderIdEnd = start + 1;
+  if (leaderId !== undefined) {
+    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
+    const leaderIdLength = leaderIdEndField - (start + 3);
+    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
+    target.view.setUint16(start + 1, leaderIdLength);
+    leaderIdEnd = leaderIdEndField;
+  }
+  return leaderIdEnd;
+}
+
+function writeRequestFailureV7InvalidRequest(
+  target: wire.Slab,
+  start: number,
+  value: RequestFailureInvalidRequest,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  const cause = value.cause;
+  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
+  let causeEnd = detailEnd + 1;
+  if (cause !== undefined) {
+    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
+    causeEnd = detailEnd + 2;
+  }
+  const refusal = value.refusal;
+  target.bytes[causeEnd] = refusal === undefined ? 0 : 1;
+  let refusalEnd = causeEnd + 1;
+  if (refusal !== undefined) {
+    const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
+    refusalEnd = refusalEndField;
+  }
+  return refusalEnd;
+}
+
+function writeRequestFailureV7Overloaded(target: wire.Slab, start: number, value: RequestFailureOverloaded): number {
+  const retryAfter = value.retryAfter;
+  wire.writeU32(target, start, retryAfter, ".retryAfter");
+  return start + 4;
+}
+
+function writeRequestFailureV7Unsupported(
+  target: wire.Slab,
+  start: number,
+  value: RequestFailureUnsupported,
+): number {
+  const detail = value.detail;
+  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
+  const detailLength = detailEnd - (start + 2);
+  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
+  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
+  target.view.setUint16(start, detailLength);
+  const refusal = value.refusal;
+  target.bytes[detailEnd] = refusal === undefined ? 0 : 1;
+  let refusalEnd = detailEnd + 1;
+  if (refusal !== undefined) {
+    const refusalEndField = writeRefusal(target, detailEnd + 1, refusal, ".refusal");
+    refusalEnd = refusalEndField;
+  }
+  return refusalEnd;
+}
+
 function sizeMaxServerBatchV7Items(value: ReadonlyArray<ServerMessage>): number {
   if (!wire.isList(value)) return 0;
   let size = 2 + value.length * 4;
@@ -4999,7 +7464,7 @@ function sizeMaxServerBatchV7Items(value: ReadonlyArray<ServerMessage>): number 
   return size;
 }
 
-/** An upper bound on the bytes of a message from its tag on. */
+/** An upper bound on the bytes of a message inside another one. */
 function sizeMaxInnerServerMessageV7(message: ServerMessage): number {
   if (!wire.isObject(message)) return 0;
   switch (message.type) {
@@ -5074,3032 +7539,14 @@ function sizeMaxInnerServerMessageV7(message: ServerMessage): number {
   }
 }
 
-function writeServerFrame(
-  target: wire.Target,
-  start: number,
-  message: ServerMessage,
-  version: ProtocolVersion,
-): number {
-  wire.setU32(target, start, 0x7a726166);
-  target.bytes[start + 4] = 0x74;
-  switch (version) {
-    case 1:
-      target.bytes[start + 5] = 1;
-      return writeServerMessageV1(target, start + 6, message);
-    case 2:
-      target.bytes[start + 5] = 2;
-      return writeServerMessageV2(target, start + 6, message);
-    case 3:
-      target.bytes[start + 5] = 3;
-      return writeServerMessageV3(target, start + 6, message);
-    case 4:
-      target.bytes[start + 5] = 4;
-      return writeServerMessageV4(target, start + 6, message);
-    case 5:
-      target.bytes[start + 5] = 5;
-      return writeServerMessageV5(target, start + 6, message);
-    case 6:
-      target.bytes[start + 5] = 6;
-      return writeServerMessageV6(target, start + 6, message);
-    case 7:
-      target.bytes[start + 5] = 7;
-      return writeServerMessageV7(target, start + 6, message);
-    default:
-      throw wire.unsupportedVersion("version", start, version, "1, 2, 3, 4, 5, 6, 7");
-  }
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeServerMessageV1(target: wire.Target, start: number, message: ServerMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
-  switch (message.type) {
-    case "SessionCreated":
-      target.bytes[start] = 1;
-      return writeSessionCreatedV1(target, start + 1, message);
-    case "SessionContinued":
-      target.bytes[start] = 2;
-      return writeSessionContinuedV1(target, start + 1, message);
-    case "SessionRejected":
-      target.bytes[start] = 3;
-      return writeSessionRejectedV1(target, start + 1, message);
-    case "SessionClosed":
-      target.bytes[start] = 4;
-      return writeSessionClosedV1(target, start + 1, message);
-    case "KeepAliveResponse":
-      target.bytes[start] = 5;
-      return writeKeepAliveResponse(target, start + 1, message);
-    case "ClientResponse":
-      target.bytes[start] = 6;
-      return writeClientResponseV1(target, start + 1, message);
-    case "ServerRequest":
-      target.bytes[start] = 7;
-      return writeServerRequestV1(target, start + 1, message);
-    case "RequestError":
-      target.bytes[start] = 8;
-      return writeRequestErrorV1(target, start + 1, message);
-    case "QueryResponse":
-      target.bytes[start] = 9;
-      return writeQueryResponseV1(target, start + 1, message);
-    case "QueryError":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "ClusterChanged":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "Batch":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "EpochBegan":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "WatchAnswer":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "WatchError":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "WorkRequest":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "WatchesCurrent":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    case "WatchRefused":
-      throw wire.notInVersion("message.type", start, message.type, 1);
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
-  }
-}
-
-function writeSessionCreatedV1(target: wire.Target, start: number, message: SessionCreated): number {
-  const sessionId = message.sessionId;
-  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
-  const sessionIdLength = sessionIdEnd - (start + 1);
-  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
-  if (sessionIdLength < 1) {
-    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
-  }
-  target.bytes[start] = sessionIdLength;
-  const nonce = message.nonce;
-  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
-  return sessionIdEnd + 8;
-}
-
-function writeSessionContinuedV1(target: wire.Target, start: number, message: SessionContinued): number {
-  const nonce = message.nonce;
-  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
-  return start + 8;
-}
-
-function writeSessionRejectedV1(target: wire.Target, start: number, message: SessionRejected): number {
-  const reason = message.reason;
-  target.bytes[start] = tagOfRejectionReasonV1(reason, "SessionRejected.reason", start);
-  const nonce = message.nonce;
-  wire.writeI64(target, start + 1, nonce, "SessionRejected.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
-  // These fields share bytes, so positions count eighths of a byte.
-  const leaderId = message.leaderId;
-  wire.putBits(target, start + 9, 1, leaderId === undefined ? 0 : 1, false);
-  const leaderIdFirstByte = wire.readU8(target.bytes, start + 9);
-  let leaderIdEnd = start + 9;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 11, leaderId, "SessionRejected.leaderId", start + 9);
-    const leaderIdLength = leaderIdEndField - (start + 11);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionRejected.leaderId", start + 9, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(start + 9, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  wire.moveBehindBits(target, start + 9, leaderIdEnd, leaderIdFirstByte, 1);
-  const leaderIdBitsEnd = Math.ceil(leaderIdEnd + 0.125);
-  return leaderIdBitsEnd;
-}
-
-function tagOfRejectionReasonV1(value: RejectionReason, path: string, offset: number): number {
-  switch (value) {
-    case "NotLeader":
-      return 1;
-    case "SessionExpired":
-      return 2;
-    case "InvalidCapabilities":
-      return 3;
-    case "Other":
-      return 4;
-    case "UnsupportedVersion":
-      throw wire.notInVersion(path, offset, value, 1);
-    case "Overloaded":
-      throw wire.notInVersion(path, offset, value, 1);
-    case "ClusterUnavailable":
-      throw wire.notInVersion(path, offset, value, 1);
-    case "Unauthorized":
-      throw wire.notInVersion(path, offset, value, 1);
-    default:
-      throw wire.invalidValue(path, offset, value, "a value of RejectionReason");
-  }
-}
-
-function writeSessionClosedV1(target: wire.Target, start: number, message: SessionClosed): number {
-  const reason = message.reason;
-  target.bytes[start] = tagOfSessionCloseReason(reason, "SessionClosed.reason", start);
-  // These fields share bytes, so positions count eighths of a byte.
-  const leaderId = message.leaderId;
-  wire.putBits(target, start + 1, 1, leaderId === undefined ? 0 : 1, false);
-  const leaderIdFirstByte = wire.readU8(target.bytes, start + 1);
-  let leaderIdEnd = start + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, "SessionClosed.leaderId", start + 1);
-    const leaderIdLength = leaderIdEndField - (start + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionClosed.leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(start + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  wire.moveBehindBits(target, start + 1, leaderIdEnd, leaderIdFirstByte, 1);
-  const leaderIdBitsEnd = Math.ceil(leaderIdEnd + 0.125);
-  return leaderIdBitsEnd;
-}
-
-function tagOfSessionCloseReason(value: SessionCloseReason, path: string, offset: number): number {
-  switch (value) {
-    case "Shutdown":
-      return 1;
-    case "NotLeaderAnymore":
-      return 2;
-    case "SessionError":
-      return 3;
-    case "ConnectionClosed":
-      return 4;
-    case "SessionExpired":
-      return 5;
-    default:
-      throw wire.invalidValue(path, offset, value, "a value of SessionCloseReason");
-  }
-}
-
-function writeKeepAliveResponse(target: wire.Target, start: number, message: KeepAliveResponse): number {
-  const timestamp = message.timestamp;
-  wire.writeI53(target, start, timestamp, "KeepAliveResponse.timestamp");
-  return start + 8;
-}
-
-function writeClientResponseV1(target: wire.Target, start: number, message: ClientResponse): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "ClientResponse.requestId");
-  if (requestId < 0) throw wire.outOfRange("ClientResponse.requestId", start, requestId, "the smallest is 0");
-  const result = message.result;
-  const resultEnd = wire.writeBytes(target, start + 12, result, "ClientResponse.result", start + 8);
-  const resultLength = resultEnd - (start + 12);
-  if (resultLength > 2147483647) {
-    throw wire.tooLarge("ClientResponse.result", start + 8, resultLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, start + 8, resultLength);
-  return resultEnd;
-}
-
-function writeServerRequestV1(target: wire.Target, start: number, message: ServerRequest): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "ServerRequest.requestId");
-  if (requestId < 0) throw wire.outOfRange("ServerRequest.requestId", start, requestId, "the smallest is 0");
-  const payload = message.payload;
-  const payloadEnd = wire.writeBytes(target, start + 12, payload, "ServerRequest.payload", start + 8);
-  const payloadLength = payloadEnd - (start + 12);
-  if (payloadLength > 2147483647) {
-    throw wire.tooLarge("ServerRequest.payload", start + 8, payloadLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, start + 8, payloadLength);
-  const createdAt = message.createdAt;
-  wire.writeI53(target, payloadEnd, createdAt, "ServerRequest.createdAt");
-  return payloadEnd + 8;
-}
-
-function writeRequestErrorV1(target: wire.Target, start: number, message: RequestError): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "RequestError.requestId");
-  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
-  const reason = message.reason;
-  const reasonEnd = writeRequestFailureV1(target, start + 8, reason, "RequestError.reason");
-  return reasonEnd;
-}
-
-function writeRequestFailureV1(target: wire.Target, start: number, value: RequestFailure, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
-  try {
-    switch (value.type) {
-      case "ResponseEvicted":
-        target.bytes[start] = 1;
-        return start + 1;
-      case "NotLeader":
-        throw wire.notInVersion(".type", start, value.type, 1);
-      case "InvalidRequest":
-        throw wire.notInVersion(".type", start, value.type, 1);
-      case "Overloaded":
-        throw wire.notInVersion(".type", start, value.type, 1);
-      case "SessionExpired":
-        throw wire.notInVersion(".type", start, value.type, 1);
-      case "KeyReused":
-        throw wire.notInVersion(".type", start, value.type, 1);
-      case "KeysFull":
-        throw wire.notInVersion(".type", start, value.type, 1);
-      case "Unsupported":
-        throw wire.notInVersion(".type", start, value.type, 1);
-      case "AttemptOver":
-        throw wire.notInVersion(".type", start, value.type, 1);
-      case "RequestIdUsed":
-        throw wire.notInVersion(".type", start, value.type, 1);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeQueryResponseV1(target: wire.Target, start: number, message: QueryResponse): number {
-  const correlationId = message.correlationId;
-  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryResponse.correlationId", start);
-  const correlationIdLength = correlationIdEnd - (start + 2);
-  if (correlationIdLength > 65535) {
-    throw wire.tooLarge("QueryResponse.correlationId", start, correlationIdLength, "bytes", 65535);
-  }
-  if (correlationIdLength < 1) {
-    throw wire.lengthOutOfRange("QueryResponse.correlationId", start, correlationIdLength, "the smallest is 1");
-  }
-  target.view.setUint16(start, correlationIdLength);
-  const result = message.result;
-  const resultEnd = wire.writeBytes(target, correlationIdEnd + 4, result, "QueryResponse.result", correlationIdEnd);
-  const resultLength = resultEnd - (correlationIdEnd + 4);
-  if (resultLength > 2147483647) {
-    throw wire.tooLarge("QueryResponse.result", correlationIdEnd, resultLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, correlationIdEnd, resultLength);
-  return resultEnd;
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeServerMessageV2(target: wire.Target, start: number, message: ServerMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
-  switch (message.type) {
-    case "SessionCreated":
-      target.bytes[start] = 1;
-      return writeSessionCreatedV2(target, start + 1, message);
-    case "SessionContinued":
-      target.bytes[start] = 2;
-      return writeSessionContinuedV2(target, start + 1, message);
-    case "SessionRejected":
-      target.bytes[start] = 3;
-      return writeSessionRejectedV2(target, start + 1, message);
-    case "SessionClosed":
-      target.bytes[start] = 4;
-      return writeSessionClosedV2(target, start + 1, message);
-    case "KeepAliveResponse":
-      target.bytes[start] = 5;
-      return writeKeepAliveResponse(target, start + 1, message);
-    case "ClientResponse":
-      target.bytes[start] = 6;
-      return writeClientResponseV2(target, start + 1, message);
-    case "ServerRequest":
-      target.bytes[start] = 7;
-      return writeServerRequestV1(target, start + 1, message);
-    case "RequestError":
-      target.bytes[start] = 8;
-      return writeRequestErrorV2(target, start + 1, message);
-    case "QueryResponse":
-      target.bytes[start] = 9;
-      return writeQueryResponseV1(target, start + 1, message);
-    case "QueryError":
-      target.bytes[start] = 10;
-      return writeQueryErrorV2(target, start + 1, message);
-    case "ClusterChanged":
-      target.bytes[start] = 11;
-      return writeClusterChangedV2(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 12;
-      return writeServerBatchV2(target, start + 1, message);
-    case "EpochBegan":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    case "WatchAnswer":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    case "WatchError":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    case "WorkRequest":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    case "WatchesCurrent":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    case "WatchRefused":
-      throw wire.notInVersion("message.type", start, message.type, 2);
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
-  }
-}
-
-function writeSessionCreatedV2(target: wire.Target, start: number, message: SessionCreated): number {
-  const sessionId = message.sessionId;
-  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
-  const sessionIdLength = sessionIdEnd - (start + 1);
-  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
-  if (sessionIdLength < 1) {
-    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
-  }
-  target.bytes[start] = sessionIdLength;
-  const nonce = message.nonce;
-  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
-  const sessionTimeout = message.sessionTimeout;
-  wire.writeU32(target, sessionIdEnd + 8, sessionTimeout, "SessionCreated.sessionTimeout");
-  const members = message.members;
-  const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
-  const leaderId = message.leaderId;
-  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = membersEnd + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
-    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(membersEnd + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const serverTime = message.serverTime;
-  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
-  let serverTimeEnd = leaderIdEnd + 1;
-  if (serverTime !== undefined) {
-    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
-    serverTimeEnd = leaderIdEnd + 9;
-  }
-  return serverTimeEnd;
-}
-
-function writeMembers(target: wire.Target, start: number, value: Members, path: string): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as Member;
-      const elementEnd = writeMember(target, offset, item, "");
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-function writeMember(target: wire.Target, start: number, value: Member, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Member");
-  try {
-    const memberId = value.memberId;
-    const memberIdEnd = wire.writeString(target, start + 2, memberId, ".memberId", start);
-    const memberIdLength = memberIdEnd - (start + 2);
-    if (memberIdLength > 65535) throw wire.tooLarge(".memberId", start, memberIdLength, "bytes", 65535);
-    target.view.setUint16(start, memberIdLength);
-    const address = value.address;
-    const addressEnd = wire.writeString(target, memberIdEnd + 2, address, ".address", memberIdEnd);
-    const addressLength = addressEnd - (memberIdEnd + 2);
-    if (addressLength > 65535) throw wire.tooLarge(".address", memberIdEnd, addressLength, "bytes", 65535);
-    if (addressLength < 1) throw wire.lengthOutOfRange(".address", memberIdEnd, addressLength, "the smallest is 1");
-    if (addressLength > 1024) {
-      throw wire.lengthOutOfRange(".address", memberIdEnd, addressLength, "the largest is 1024");
-    }
-    target.view.setUint16(memberIdEnd, addressLength);
-    return addressEnd;
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeSessionContinuedV2(target: wire.Target, start: number, message: SessionContinued): number {
-  const nonce = message.nonce;
-  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
-  const sessionTimeout = message.sessionTimeout;
-  wire.writeU32(target, start + 8, sessionTimeout, "SessionContinued.sessionTimeout");
-  const members = message.members;
-  const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
-  const leaderId = message.leaderId;
-  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = membersEnd + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
-    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(membersEnd + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const serverTime = message.serverTime;
-  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
-  let serverTimeEnd = leaderIdEnd + 1;
-  if (serverTime !== undefined) {
-    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
-    serverTimeEnd = leaderIdEnd + 9;
-  }
-  return serverTimeEnd;
-}
-
-function writeSessionRejectedV2(target: wire.Target, start: number, message: SessionRejected): number {
-  const reason = message.reason;
-  target.bytes[start] = tagOfRejectionReasonV2(reason, "SessionRejected.reason", start);
-  const nonce = message.nonce;
-  wire.writeI64(target, start + 1, nonce, "SessionRejected.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
-  const leaderId = message.leaderId;
-  target.bytes[start + 9] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 10;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 12, leaderId, "SessionRejected.leaderId", start + 10);
-    const leaderIdLength = leaderIdEndField - (start + 12);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionRejected.leaderId", start + 10, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(start + 10, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const retryAfter = message.retryAfter;
-  target.bytes[leaderIdEnd] = retryAfter === undefined ? 0 : 1;
-  let retryAfterEnd = leaderIdEnd + 1;
-  if (retryAfter !== undefined) {
-    wire.writeU32(target, leaderIdEnd + 1, retryAfter, "SessionRejected.retryAfter");
-    retryAfterEnd = leaderIdEnd + 5;
-  }
-  const members = message.members;
-  const membersEnd = writeMembers(target, retryAfterEnd, members, "SessionRejected.members");
-  const detail = message.detail;
-  target.bytes[membersEnd] = detail === undefined ? 0 : 1;
-  let detailEnd = membersEnd + 1;
-  if (detail !== undefined) {
-    const detailEndField = wire.writeString(target, membersEnd + 3, detail, "SessionRejected.detail", membersEnd + 1);
-    const detailLength = detailEndField - (membersEnd + 3);
-    if (detailLength > 65535) {
-      throw wire.tooLarge("SessionRejected.detail", membersEnd + 1, detailLength, "bytes", 65535);
-    }
-    if (detailLength > 1024) {
-      throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailLength, "the largest is 1024");
-    }
-    target.view.setUint16(membersEnd + 1, detailLength);
-    detailEnd = detailEndField;
-  }
-  return detailEnd;
-}
-
-function tagOfRejectionReasonV2(value: RejectionReason, path: string, offset: number): number {
-  switch (value) {
-    case "NotLeader":
-      return 1;
-    case "SessionExpired":
-      return 2;
-    case "InvalidCapabilities":
-      return 3;
-    case "Other":
-      return 4;
-    case "UnsupportedVersion":
-      return 5;
-    case "Overloaded":
-      return 6;
-    case "ClusterUnavailable":
-      return 7;
-    case "Unauthorized":
-      return 8;
-    default:
-      throw wire.invalidValue(path, offset, value, "a value of RejectionReason");
-  }
-}
-
-function writeSessionClosedV2(target: wire.Target, start: number, message: SessionClosed): number {
-  const reason = message.reason;
-  target.bytes[start] = tagOfSessionCloseReason(reason, "SessionClosed.reason", start);
-  const leaderId = message.leaderId;
-  target.bytes[start + 1] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 2;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 4, leaderId, "SessionClosed.leaderId", start + 2);
-    const leaderIdLength = leaderIdEndField - (start + 4);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionClosed.leaderId", start + 2, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(start + 2, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  return leaderIdEnd;
-}
-
-function writeClientResponseV2(target: wire.Target, start: number, message: ClientResponse): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "ClientResponse.requestId");
-  if (requestId < 0) throw wire.outOfRange("ClientResponse.requestId", start, requestId, "the smallest is 0");
-  const result = message.result;
-  const resultEnd = wire.writeBytes(target, start + 12, result, "ClientResponse.result", start + 8);
-  const resultLength = resultEnd - (start + 12);
-  if (resultLength > 2147483647) {
-    throw wire.tooLarge("ClientResponse.result", start + 8, resultLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, start + 8, resultLength);
-  const commitIndex = message.commitIndex;
-  wire.writeU53(target, resultEnd, commitIndex, "ClientResponse.commitIndex");
-  return resultEnd + 8;
-}
-
-function writeRequestErrorV2(target: wire.Target, start: number, message: RequestError): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "RequestError.requestId");
-  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
-  const reason = message.reason;
-  const reasonEnd = writeRequestFailureV2(target, start + 8, reason, "RequestError.reason");
-  return reasonEnd;
-}
-
-function writeRequestFailureV2(target: wire.Target, start: number, value: RequestFailure, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
-  try {
-    switch (value.type) {
-      case "ResponseEvicted":
-        target.bytes[start] = 1;
-        return start + 1;
-      case "NotLeader":
-        target.bytes[start] = 2;
-        return writeRequestFailureV2NotLeader(target, start + 1, value);
-      case "InvalidRequest":
-        target.bytes[start] = 3;
-        return writeRequestFailureV2InvalidRequest(target, start + 1, value);
-      case "Overloaded":
-        target.bytes[start] = 4;
-        return writeRequestFailureV2Overloaded(target, start + 1, value);
-      case "SessionExpired":
-        target.bytes[start] = 5;
-        return start + 1;
-      case "KeyReused":
-        throw wire.notInVersion(".type", start, value.type, 2);
-      case "KeysFull":
-        throw wire.notInVersion(".type", start, value.type, 2);
-      case "Unsupported":
-        throw wire.notInVersion(".type", start, value.type, 2);
-      case "AttemptOver":
-        throw wire.notInVersion(".type", start, value.type, 2);
-      case "RequestIdUsed":
-        throw wire.notInVersion(".type", start, value.type, 2);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeRequestFailureV2NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
-  const leaderId = value.leaderId;
-  target.bytes[start] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
-    const leaderIdLength = leaderIdEndField - (start + 3);
-    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    target.view.setUint16(start + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  return leaderIdEnd;
-}
-
-function writeRequestFailureV2InvalidRequest(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureInvalidRequest,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  return detailEnd;
-}
-
-function writeRequestFailureV2Overloaded(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureOverloaded,
-): number {
-  const retryAfter = value.retryAfter;
-  wire.writeU32(target, start, retryAfter, ".retryAfter");
-  return start + 4;
-}
-
-function writeQueryErrorV2(target: wire.Target, start: number, message: QueryError): number {
-  const correlationId = message.correlationId;
-  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryError.correlationId", start);
-  const correlationIdLength = correlationIdEnd - (start + 2);
-  if (correlationIdLength > 65535) {
-    throw wire.tooLarge("QueryError.correlationId", start, correlationIdLength, "bytes", 65535);
-  }
-  if (correlationIdLength < 1) {
-    throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
-  }
-  target.view.setUint16(start, correlationIdLength);
-  const reason = message.reason;
-  const reasonEnd = writeQueryFailureV2(target, correlationIdEnd, reason, "QueryError.reason");
-  return reasonEnd;
-}
-
-function writeQueryFailureV2(target: wire.Target, start: number, value: QueryFailure, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a QueryFailure");
-  try {
-    switch (value.type) {
-      case "NotLeader":
-        target.bytes[start] = 2;
-        return writeQueryFailureV2NotLeader(target, start + 1, value);
-      case "InvalidRequest":
-        target.bytes[start] = 3;
-        return writeQueryFailureV2InvalidRequest(target, start + 1, value);
-      case "Overloaded":
-        target.bytes[start] = 4;
-        return writeQueryFailureV2Overloaded(target, start + 1, value);
-      case "SessionExpired":
-        target.bytes[start] = 5;
-        return start + 1;
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeQueryFailureV2NotLeader(target: wire.Target, start: number, value: QueryFailureNotLeader): number {
-  const leaderId = value.leaderId;
-  target.bytes[start] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
-    const leaderIdLength = leaderIdEndField - (start + 3);
-    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    target.view.setUint16(start + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  return leaderIdEnd;
-}
-
-function writeQueryFailureV2InvalidRequest(
-  target: wire.Target,
-  start: number,
-  value: QueryFailureInvalidRequest,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  return detailEnd;
-}
-
-function writeQueryFailureV2Overloaded(target: wire.Target, start: number, value: QueryFailureOverloaded): number {
-  const retryAfter = value.retryAfter;
-  wire.writeU32(target, start, retryAfter, ".retryAfter");
-  return start + 4;
-}
-
-function writeClusterChangedV2(target: wire.Target, start: number, message: ClusterChanged): number {
-  const members = message.members;
-  const membersEnd = writeMembers(target, start, members, "ClusterChanged.members");
-  const leaderId = message.leaderId;
-  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = membersEnd + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "ClusterChanged.leaderId", membersEnd + 1);
-    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("ClusterChanged.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(membersEnd + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  return leaderIdEnd;
-}
-
-function writeServerBatchV2(target: wire.Target, start: number, message: ServerBatch): number {
-  const itemsField = message.items;
-  const itemsEnd = writeServerBatchV2Items(target, start, itemsField, "Batch.items");
-  return itemsEnd;
-}
-
-function writeServerBatchV2Items(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<ServerMessage>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as ServerMessage;
-      const elementEnd = writeInnerServerMessageV2(target, offset + 4, item, "");
-      const elementLength = elementEnd - (offset + 4);
-      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
-      wire.setU32(target, offset, elementLength);
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerServerMessageV2(target: wire.Target, start: number, message: ServerMessage, path: string): number {
-  try {
-    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
-    switch (message.type) {
-      case "SessionCreated":
-        target.bytes[start] = 1;
-        return writeSessionCreatedV2(target, start + 1, message);
-      case "SessionContinued":
-        target.bytes[start] = 2;
-        return writeSessionContinuedV2(target, start + 1, message);
-      case "SessionRejected":
-        target.bytes[start] = 3;
-        return writeSessionRejectedV2(target, start + 1, message);
-      case "SessionClosed":
-        target.bytes[start] = 4;
-        return writeSessionClosedV2(target, start + 1, message);
-      case "KeepAliveResponse":
-        target.bytes[start] = 5;
-        return writeKeepAliveResponse(target, start + 1, message);
-      case "ClientResponse":
-        target.bytes[start] = 6;
-        return writeClientResponseV2(target, start + 1, message);
-      case "ServerRequest":
-        target.bytes[start] = 7;
-        return writeServerRequestV1(target, start + 1, message);
-      case "RequestError":
-        target.bytes[start] = 8;
-        return writeRequestErrorV2(target, start + 1, message);
-      case "QueryResponse":
-        target.bytes[start] = 9;
-        return writeQueryResponseV1(target, start + 1, message);
-      case "QueryError":
-        target.bytes[start] = 10;
-        return writeQueryErrorV2(target, start + 1, message);
-      case "ClusterChanged":
-        target.bytes[start] = 11;
-        return writeClusterChangedV2(target, start + 1, message);
-      case "EpochBegan":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      case "WatchAnswer":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      case "WatchError":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      case "WorkRequest":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      case "WatchesCurrent":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      case "WatchRefused":
-        throw wire.notInVersion(".type", start, message.type, 2);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeServerMessageV3(target: wire.Target, start: number, message: ServerMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
-  switch (message.type) {
-    case "SessionCreated":
-      target.bytes[start] = 1;
-      return writeSessionCreatedV3(target, start + 1, message);
-    case "SessionContinued":
-      target.bytes[start] = 2;
-      return writeSessionContinuedV3(target, start + 1, message);
-    case "SessionRejected":
-      target.bytes[start] = 3;
-      return writeSessionRejectedV3(target, start + 1, message);
-    case "SessionClosed":
-      target.bytes[start] = 4;
-      return writeSessionClosedV2(target, start + 1, message);
-    case "KeepAliveResponse":
-      target.bytes[start] = 5;
-      return writeKeepAliveResponse(target, start + 1, message);
-    case "ClientResponse":
-      target.bytes[start] = 6;
-      return writeClientResponseV3(target, start + 1, message);
-    case "ServerRequest":
-      target.bytes[start] = 7;
-      return writeServerRequestV3(target, start + 1, message);
-    case "RequestError":
-      target.bytes[start] = 8;
-      return writeRequestErrorV3(target, start + 1, message);
-    case "QueryResponse":
-      target.bytes[start] = 9;
-      return writeQueryResponseV3(target, start + 1, message);
-    case "QueryError":
-      target.bytes[start] = 10;
-      return writeQueryErrorV2(target, start + 1, message);
-    case "ClusterChanged":
-      target.bytes[start] = 11;
-      return writeClusterChangedV2(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 12;
-      return writeServerBatchV3(target, start + 1, message);
-    case "EpochBegan":
-      target.bytes[start] = 13;
-      return writeEpochBegan(target, start + 1, message);
-    case "WatchAnswer":
-      target.bytes[start] = 14;
-      return writeWatchAnswer(target, start + 1, message);
-    case "WatchError":
-      target.bytes[start] = 15;
-      return writeWatchErrorV3(target, start + 1, message);
-    case "WorkRequest":
-      target.bytes[start] = 16;
-      return writeWorkRequestV3(target, start + 1, message);
-    case "WatchesCurrent":
-      throw wire.notInVersion("message.type", start, message.type, 3);
-    case "WatchRefused":
-      throw wire.notInVersion("message.type", start, message.type, 3);
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
-  }
-}
-
-function writeSessionCreatedV3(target: wire.Target, start: number, message: SessionCreated): number {
-  const sessionId = message.sessionId;
-  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
-  const sessionIdLength = sessionIdEnd - (start + 1);
-  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
-  if (sessionIdLength < 1) {
-    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
-  }
-  target.bytes[start] = sessionIdLength;
-  const nonce = message.nonce;
-  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
-  const sessionTimeout = message.sessionTimeout;
-  wire.writeU32(target, sessionIdEnd + 8, sessionTimeout, "SessionCreated.sessionTimeout");
-  const members = message.members;
-  const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
-  const leaderId = message.leaderId;
-  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = membersEnd + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
-    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(membersEnd + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const serverTime = message.serverTime;
-  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
-  let serverTimeEnd = leaderIdEnd + 1;
-  if (serverTime !== undefined) {
-    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
-    serverTimeEnd = leaderIdEnd + 9;
-  }
-  const history = message.history;
-  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
-  let historyEnd = serverTimeEnd + 1;
-  if (history !== undefined) {
-    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionCreated.history");
-    historyEnd = historyEndField;
-  }
-  return historyEnd;
-}
-
-function writeHistory(target: wire.Target, start: number, value: History, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a History");
-  try {
-    const indexField = value.index;
-    wire.writeU53(target, start, indexField, ".index");
-    const epochs = value.epochs;
-    const epochsEnd = writeHistoryEpochs(target, start + 8, epochs, ".epochs");
-    const restoreIndex = value.restoreIndex;
-    wire.writeU53(target, epochsEnd, restoreIndex, ".restoreIndex");
-    return epochsEnd + 8;
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeHistoryEpochs(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<Position>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count > 64) throw wire.countOutOfRange(path, start, count, "the largest is 64");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as Position;
-      const elementEnd = writePosition(target, offset, item, "");
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-function writeSessionContinuedV3(target: wire.Target, start: number, message: SessionContinued): number {
-  const nonce = message.nonce;
-  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
-  const sessionTimeout = message.sessionTimeout;
-  wire.writeU32(target, start + 8, sessionTimeout, "SessionContinued.sessionTimeout");
-  const members = message.members;
-  const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
-  const leaderId = message.leaderId;
-  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = membersEnd + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
-    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(membersEnd + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const serverTime = message.serverTime;
-  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
-  let serverTimeEnd = leaderIdEnd + 1;
-  if (serverTime !== undefined) {
-    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
-    serverTimeEnd = leaderIdEnd + 9;
-  }
-  const history = message.history;
-  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
-  let historyEnd = serverTimeEnd + 1;
-  if (history !== undefined) {
-    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionContinued.history");
-    historyEnd = historyEndField;
-  }
-  return historyEnd;
-}
-
-function writeSessionRejectedV3(target: wire.Target, start: number, message: SessionRejected): number {
-  const reason = message.reason;
-  target.bytes[start] = tagOfRejectionReasonV2(reason, "SessionRejected.reason", start);
-  const nonce = message.nonce;
-  wire.writeI64(target, start + 1, nonce, "SessionRejected.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionRejected.nonce", start + 1, nonce, "which is not allowed");
-  const leaderId = message.leaderId;
-  target.bytes[start + 9] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 10;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 12, leaderId, "SessionRejected.leaderId", start + 10);
-    const leaderIdLength = leaderIdEndField - (start + 12);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionRejected.leaderId", start + 10, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(start + 10, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const retryAfter = message.retryAfter;
-  target.bytes[leaderIdEnd] = retryAfter === undefined ? 0 : 1;
-  let retryAfterEnd = leaderIdEnd + 1;
-  if (retryAfter !== undefined) {
-    wire.writeU32(target, leaderIdEnd + 1, retryAfter, "SessionRejected.retryAfter");
-    retryAfterEnd = leaderIdEnd + 5;
-  }
-  const members = message.members;
-  const membersEnd = writeMembers(target, retryAfterEnd, members, "SessionRejected.members");
-  const detail = message.detail;
-  target.bytes[membersEnd] = detail === undefined ? 0 : 1;
-  let detailEnd = membersEnd + 1;
-  if (detail !== undefined) {
-    const detailEndField = wire.writeString(target, membersEnd + 3, detail, "SessionRejected.detail", membersEnd + 1);
-    const detailLength = detailEndField - (membersEnd + 3);
-    if (detailLength > 65535) {
-      throw wire.tooLarge("SessionRejected.detail", membersEnd + 1, detailLength, "bytes", 65535);
-    }
-    if (detailLength > 1024) {
-      throw wire.lengthOutOfRange("SessionRejected.detail", membersEnd + 1, detailLength, "the largest is 1024");
-    }
-    target.view.setUint16(membersEnd + 1, detailLength);
-    detailEnd = detailEndField;
-  }
-  const history = message.history;
-  target.bytes[detailEnd] = history === undefined ? 0 : 1;
-  let historyEnd = detailEnd + 1;
-  if (history !== undefined) {
-    const historyEndField = writeHistory(target, detailEnd + 1, history, "SessionRejected.history");
-    historyEnd = historyEndField;
-  }
-  return historyEnd;
-}
-
-function writeClientResponseV3(target: wire.Target, start: number, message: ClientResponse): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "ClientResponse.requestId");
-  if (requestId < 0) throw wire.outOfRange("ClientResponse.requestId", start, requestId, "the smallest is 0");
-  const result = message.result;
-  const resultEnd = wire.writeBytes(target, start + 12, result, "ClientResponse.result", start + 8);
-  const resultLength = resultEnd - (start + 12);
-  if (resultLength > 2147483647) {
-    throw wire.tooLarge("ClientResponse.result", start + 8, resultLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, start + 8, resultLength);
-  const commitIndex = message.commitIndex;
-  wire.writeU53(target, resultEnd, commitIndex, "ClientResponse.commitIndex");
-  const firstIndex = message.firstIndex;
-  target.bytes[resultEnd + 8] = firstIndex === undefined ? 0 : 1;
-  let firstIndexEnd = resultEnd + 9;
-  if (firstIndex !== undefined) {
-    wire.writeU53(target, resultEnd + 9, firstIndex, "ClientResponse.firstIndex");
-    firstIndexEnd = resultEnd + 17;
-  }
-  return firstIndexEnd;
-}
-
-function writeServerRequestV3(target: wire.Target, start: number, message: ServerRequest): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "ServerRequest.requestId");
-  if (requestId < 0) throw wire.outOfRange("ServerRequest.requestId", start, requestId, "the smallest is 0");
-  const payload = message.payload;
-  const payloadEnd = wire.writeBytes(target, start + 12, payload, "ServerRequest.payload", start + 8);
-  const payloadLength = payloadEnd - (start + 12);
-  if (payloadLength > 2147483647) {
-    throw wire.tooLarge("ServerRequest.payload", start + 8, payloadLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, start + 8, payloadLength);
-  const createdAt = message.createdAt;
-  wire.writeI53(target, payloadEnd, createdAt, "ServerRequest.createdAt");
-  const logIndex = message.logIndex;
-  target.bytes[payloadEnd + 8] = logIndex === undefined ? 0 : 1;
-  let logIndexEnd = payloadEnd + 9;
-  if (logIndex !== undefined) {
-    wire.writeU53(target, payloadEnd + 9, logIndex, "ServerRequest.logIndex");
-    logIndexEnd = payloadEnd + 17;
-  }
-  return logIndexEnd;
-}
-
-function writeRequestErrorV3(target: wire.Target, start: number, message: RequestError): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "RequestError.requestId");
-  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
-  const reason = message.reason;
-  const reasonEnd = writeRequestFailureV3(target, start + 8, reason, "RequestError.reason");
-  return reasonEnd;
-}
-
-function writeRequestFailureV3(target: wire.Target, start: number, value: RequestFailure, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
-  try {
-    switch (value.type) {
-      case "ResponseEvicted":
-        target.bytes[start] = 1;
-        return start + 1;
-      case "NotLeader":
-        target.bytes[start] = 2;
-        return writeRequestFailureV3NotLeader(target, start + 1, value);
-      case "InvalidRequest":
-        target.bytes[start] = 3;
-        return writeRequestFailureV3InvalidRequest(target, start + 1, value);
-      case "Overloaded":
-        target.bytes[start] = 4;
-        return writeRequestFailureV3Overloaded(target, start + 1, value);
-      case "SessionExpired":
-        target.bytes[start] = 5;
-        return start + 1;
-      case "KeyReused":
-        target.bytes[start] = 6;
-        return start + 1;
-      case "KeysFull":
-        target.bytes[start] = 7;
-        return start + 1;
-      case "Unsupported":
-        target.bytes[start] = 8;
-        return writeRequestFailureV3Unsupported(target, start + 1, value);
-      case "AttemptOver":
-        target.bytes[start] = 9;
-        return start + 1;
-      case "RequestIdUsed":
-        throw wire.notInVersion(".type", start, value.type, 3);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeRequestFailureV3NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
-  const leaderId = value.leaderId;
-  target.bytes[start] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
-    const leaderIdLength = leaderIdEndField - (start + 3);
-    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    target.view.setUint16(start + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  return leaderIdEnd;
-}
-
-function writeRequestFailureV3InvalidRequest(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureInvalidRequest,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  return detailEnd;
-}
-
-function writeRequestFailureV3Overloaded(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureOverloaded,
-): number {
-  const retryAfter = value.retryAfter;
-  wire.writeU32(target, start, retryAfter, ".retryAfter");
-  return start + 4;
-}
-
-function writeRequestFailureV3Unsupported(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureUnsupported,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  return detailEnd;
-}
-
-function writeQueryResponseV3(target: wire.Target, start: number, message: QueryResponse): number {
-  const correlationId = message.correlationId;
-  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryResponse.correlationId", start);
-  const correlationIdLength = correlationIdEnd - (start + 2);
-  if (correlationIdLength > 65535) {
-    throw wire.tooLarge("QueryResponse.correlationId", start, correlationIdLength, "bytes", 65535);
-  }
-  if (correlationIdLength < 1) {
-    throw wire.lengthOutOfRange("QueryResponse.correlationId", start, correlationIdLength, "the smallest is 1");
-  }
-  target.view.setUint16(start, correlationIdLength);
-  const result = message.result;
-  const resultEnd = wire.writeBytes(target, correlationIdEnd + 4, result, "QueryResponse.result", correlationIdEnd);
-  const resultLength = resultEnd - (correlationIdEnd + 4);
-  if (resultLength > 2147483647) {
-    throw wire.tooLarge("QueryResponse.result", correlationIdEnd, resultLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, correlationIdEnd, resultLength);
-  const logIndex = message.logIndex;
-  target.bytes[resultEnd] = logIndex === undefined ? 0 : 1;
-  let logIndexEnd = resultEnd + 1;
-  if (logIndex !== undefined) {
-    wire.writeU53(target, resultEnd + 1, logIndex, "QueryResponse.logIndex");
-    logIndexEnd = resultEnd + 9;
-  }
-  return logIndexEnd;
-}
-
-function writeServerBatchV3(target: wire.Target, start: number, message: ServerBatch): number {
-  const itemsField = message.items;
-  const itemsEnd = writeServerBatchV3Items(target, start, itemsField, "Batch.items");
-  return itemsEnd;
-}
-
-function writeServerBatchV3Items(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<ServerMessage>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as ServerMessage;
-      const elementEnd = writeInnerServerMessageV3(target, offset + 4, item, "");
-      const elementLength = elementEnd - (offset + 4);
-      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
-      wire.setU32(target, offset, elementLength);
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerServerMessageV3(target: wire.Target, start: number, message: ServerMessage, path: string): number {
-  try {
-    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
-    switch (message.type) {
-      case "SessionCreated":
-        target.bytes[start] = 1;
-        return writeSessionCreatedV3(target, start + 1, message);
-      case "SessionContinued":
-        target.bytes[start] = 2;
-        return writeSessionContinuedV3(target, start + 1, message);
-      case "SessionRejected":
-        target.bytes[start] = 3;
-        return writeSessionRejectedV3(target, start + 1, message);
-      case "SessionClosed":
-        target.bytes[start] = 4;
-        return writeSessionClosedV2(target, start + 1, message);
-      case "KeepAliveResponse":
-        target.bytes[start] = 5;
-        return writeKeepAliveResponse(target, start + 1, message);
-      case "ClientResponse":
-        target.bytes[start] = 6;
-        return writeClientResponseV3(target, start + 1, message);
-      case "ServerRequest":
-        target.bytes[start] = 7;
-        return writeServerRequestV3(target, start + 1, message);
-      case "RequestError":
-        target.bytes[start] = 8;
-        return writeRequestErrorV3(target, start + 1, message);
-      case "QueryResponse":
-        target.bytes[start] = 9;
-        return writeQueryResponseV3(target, start + 1, message);
-      case "QueryError":
-        target.bytes[start] = 10;
-        return writeQueryErrorV2(target, start + 1, message);
-      case "ClusterChanged":
-        target.bytes[start] = 11;
-        return writeClusterChangedV2(target, start + 1, message);
-      case "EpochBegan":
-        target.bytes[start] = 13;
-        return writeEpochBegan(target, start + 1, message);
-      case "WatchAnswer":
-        target.bytes[start] = 14;
-        return writeWatchAnswer(target, start + 1, message);
-      case "WatchError":
-        target.bytes[start] = 15;
-        return writeWatchErrorV3(target, start + 1, message);
-      case "WorkRequest":
-        target.bytes[start] = 16;
-        return writeWorkRequestV3(target, start + 1, message);
-      case "WatchesCurrent":
-        throw wire.notInVersion(".type", start, message.type, 3);
-      case "WatchRefused":
-        throw wire.notInVersion(".type", start, message.type, 3);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeEpochBegan(target: wire.Target, start: number, message: EpochBegan): number {
-  const first = message.first;
-  const firstEnd = writePosition(target, start, first, "EpochBegan.first");
-  return firstEnd;
-}
-
-function writeWatchAnswer(target: wire.Target, start: number, message: WatchAnswer): number {
-  const watchId = message.watchId;
-  wire.writeU32(target, start, watchId, "WatchAnswer.watchId");
-  const result = message.result;
-  const resultEnd = wire.writeBytes(target, start + 8, result, "WatchAnswer.result", start + 4);
-  const resultLength = resultEnd - (start + 8);
-  if (resultLength > 2147483647) {
-    throw wire.tooLarge("WatchAnswer.result", start + 4, resultLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, start + 4, resultLength);
-  const logIndex = message.logIndex;
-  wire.writeU53(target, resultEnd, logIndex, "WatchAnswer.logIndex");
-  return resultEnd + 8;
-}
-
-function writeWatchErrorV3(target: wire.Target, start: number, message: WatchError): number {
-  const watchId = message.watchId;
-  wire.writeU32(target, start, watchId, "WatchError.watchId");
-  const reason = message.reason;
-  const reasonEnd = writeQueryFailureV2(target, start + 4, reason, "WatchError.reason");
-  return reasonEnd;
-}
-
-function writeWorkRequestV3(target: wire.Target, start: number, message: WorkRequest): number {
-  if (message.key !== undefined) throw wire.notInVersion("WorkRequest.key", start, message.key, 3);
-  const workId = message.workId;
-  wire.writeU53(target, start, workId, "WorkRequest.workId");
-  const attempt = message.attempt;
-  wire.writeU32(target, start + 8, attempt, "WorkRequest.attempt");
-  if (attempt < 1) throw wire.outOfRange("WorkRequest.attempt", start + 8, attempt, "the smallest is 1");
-  const capability = message.capability;
-  const capabilityEnd = wire.writeString(target, start + 14, capability, "WorkRequest.capability", start + 12);
-  const capabilityLength = capabilityEnd - (start + 14);
-  if (capabilityLength > 65535) {
-    throw wire.tooLarge("WorkRequest.capability", start + 12, capabilityLength, "bytes", 65535);
-  }
-  target.view.setUint16(start + 12, capabilityLength);
-  const payload = message.payload;
-  const payloadEnd = wire.writeBytes(target, capabilityEnd + 4, payload, "WorkRequest.payload", capabilityEnd);
-  const payloadLength = payloadEnd - (capabilityEnd + 4);
-  if (payloadLength > 2147483647) {
-    throw wire.tooLarge("WorkRequest.payload", capabilityEnd, payloadLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, capabilityEnd, payloadLength);
-  const timeout = message.timeout;
-  target.bytes[payloadEnd] = timeout === undefined ? 0 : 1;
-  let timeoutEnd = payloadEnd + 1;
-  if (timeout !== undefined) {
-    wire.writeU32(target, payloadEnd + 1, timeout, "WorkRequest.timeout");
-    timeoutEnd = payloadEnd + 5;
-  }
-  const logIndex = message.logIndex;
-  wire.writeU53(target, timeoutEnd, logIndex, "WorkRequest.logIndex");
-  return timeoutEnd + 8;
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeServerMessageV4(target: wire.Target, start: number, message: ServerMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
-  switch (message.type) {
-    case "SessionCreated":
-      target.bytes[start] = 1;
-      return writeSessionCreatedV4(target, start + 1, message);
-    case "SessionContinued":
-      target.bytes[start] = 2;
-      return writeSessionContinuedV4(target, start + 1, message);
-    case "SessionRejected":
-      target.bytes[start] = 3;
-      return writeSessionRejectedV3(target, start + 1, message);
-    case "SessionClosed":
-      target.bytes[start] = 4;
-      return writeSessionClosedV2(target, start + 1, message);
-    case "KeepAliveResponse":
-      target.bytes[start] = 5;
-      return writeKeepAliveResponse(target, start + 1, message);
-    case "ClientResponse":
-      target.bytes[start] = 6;
-      return writeClientResponseV3(target, start + 1, message);
-    case "ServerRequest":
-      target.bytes[start] = 7;
-      return writeServerRequestV3(target, start + 1, message);
-    case "RequestError":
-      target.bytes[start] = 8;
-      return writeRequestErrorV4(target, start + 1, message);
-    case "QueryResponse":
-      target.bytes[start] = 9;
-      return writeQueryResponseV3(target, start + 1, message);
-    case "QueryError":
-      target.bytes[start] = 10;
-      return writeQueryErrorV4(target, start + 1, message);
-    case "ClusterChanged":
-      target.bytes[start] = 11;
-      return writeClusterChangedV4(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 12;
-      return writeServerBatchV4(target, start + 1, message);
-    case "EpochBegan":
-      target.bytes[start] = 13;
-      return writeEpochBegan(target, start + 1, message);
-    case "WatchAnswer":
-      target.bytes[start] = 14;
-      return writeWatchAnswer(target, start + 1, message);
-    case "WatchError":
-      target.bytes[start] = 15;
-      return writeWatchErrorV4(target, start + 1, message);
-    case "WorkRequest":
-      target.bytes[start] = 16;
-      return writeWorkRequestV4(target, start + 1, message);
-    case "WatchesCurrent":
-      target.bytes[start] = 17;
-      return writeWatchesCurrent(target, start + 1, message);
-    case "WatchRefused":
-      target.bytes[start] = 18;
-      return writeWatchRefusedV4(target, start + 1, message);
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
-  }
-}
-
-function writeSessionCreatedV4(target: wire.Target, start: number, message: SessionCreated): number {
-  const sessionId = message.sessionId;
-  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
-  const sessionIdLength = sessionIdEnd - (start + 1);
-  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
-  if (sessionIdLength < 1) {
-    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
-  }
-  target.bytes[start] = sessionIdLength;
-  const nonce = message.nonce;
-  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
-  const sessionTimeout = message.sessionTimeout;
-  wire.writeU32(target, sessionIdEnd + 8, sessionTimeout, "SessionCreated.sessionTimeout");
-  const members = message.members;
-  const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
-  const leaderId = message.leaderId;
-  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = membersEnd + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
-    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(membersEnd + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const serverTime = message.serverTime;
-  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
-  let serverTimeEnd = leaderIdEnd + 1;
-  if (serverTime !== undefined) {
-    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
-    serverTimeEnd = leaderIdEnd + 9;
-  }
-  const history = message.history;
-  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
-  let historyEnd = serverTimeEnd + 1;
-  if (history !== undefined) {
-    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionCreated.history");
-    historyEnd = historyEndField;
-  }
-  const identity = message.identity;
-  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
-  let identityEnd = historyEnd + 1;
-  if (identity !== undefined) {
-    const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionCreated.identity");
-    identityEnd = identityEndField;
-  }
-  const schema = message.schema;
-  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
-  let schemaEnd = identityEnd + 1;
-  if (schema !== undefined) {
-    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionCreated.schema");
-    schemaEnd = schemaEndField;
-  }
-  return schemaEnd;
-}
-
-function writeIdentity(target: wire.Target, start: number, value: Identity, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Identity");
-  try {
-    const owner = value.owner;
-    const ownerEnd = wire.writeString(target, start + 1, owner, ".owner", start);
-    const ownerLength = ownerEnd - (start + 1);
-    if (ownerLength > 255) throw wire.tooLarge(".owner", start, ownerLength, "bytes", 255);
-    target.bytes[start] = ownerLength;
-    const tenant = value.tenant;
-    target.bytes[ownerEnd] = tenant === undefined ? 0 : 1;
-    let tenantEnd = ownerEnd + 1;
-    if (tenant !== undefined) {
-      const tenantEndField = wire.writeString(target, ownerEnd + 2, tenant, ".tenant", ownerEnd + 1);
-      const tenantLength = tenantEndField - (ownerEnd + 2);
-      if (tenantLength > 255) throw wire.tooLarge(".tenant", ownerEnd + 1, tenantLength, "bytes", 255);
-      target.bytes[ownerEnd + 1] = tenantLength;
-      tenantEnd = tenantEndField;
-    }
-    return tenantEnd;
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeServiceSchema(target: wire.Target, start: number, value: ServiceSchema, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a ServiceSchema");
-  try {
-    const oldest = value.oldest;
-    wire.writeU32(target, start, oldest, ".oldest");
-    const active = value.active;
-    wire.writeU32(target, start + 4, active, ".active");
-    const newest = value.newest;
-    wire.writeU32(target, start + 8, newest, ".newest");
-    const layouts = value.layouts;
-    target.bytes[start + 12] = layouts === undefined ? 0 : 1;
-    let layoutsEnd = start + 13;
-    if (layouts !== undefined) {
-      const layoutsEndField = writeServiceSchemaLayouts(target, start + 13, layouts, ".layouts");
-      layoutsEnd = layoutsEndField;
-    }
-    return layoutsEnd;
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeServiceSchemaLayouts(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<number>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as number;
-      wire.writeU32(target, offset, item, "");
-      offset += 4;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-function writeSessionContinuedV4(target: wire.Target, start: number, message: SessionContinued): number {
-  const nonce = message.nonce;
-  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
-  const sessionTimeout = message.sessionTimeout;
-  wire.writeU32(target, start + 8, sessionTimeout, "SessionContinued.sessionTimeout");
-  const members = message.members;
-  const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
-  const leaderId = message.leaderId;
-  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = membersEnd + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
-    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(membersEnd + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const serverTime = message.serverTime;
-  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
-  let serverTimeEnd = leaderIdEnd + 1;
-  if (serverTime !== undefined) {
-    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
-    serverTimeEnd = leaderIdEnd + 9;
-  }
-  const history = message.history;
-  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
-  let historyEnd = serverTimeEnd + 1;
-  if (history !== undefined) {
-    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionContinued.history");
-    historyEnd = historyEndField;
-  }
-  const identity = message.identity;
-  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
-  let identityEnd = historyEnd + 1;
-  if (identity !== undefined) {
-    const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionContinued.identity");
-    identityEnd = identityEndField;
-  }
-  const schema = message.schema;
-  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
-  let schemaEnd = identityEnd + 1;
-  if (schema !== undefined) {
-    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionContinued.schema");
-    schemaEnd = schemaEndField;
-  }
-  return schemaEnd;
-}
-
-function writeRequestErrorV4(target: wire.Target, start: number, message: RequestError): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "RequestError.requestId");
-  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
-  const reason = message.reason;
-  const reasonEnd = writeRequestFailureV4(target, start + 8, reason, "RequestError.reason");
-  return reasonEnd;
-}
-
-function writeRequestFailureV4(target: wire.Target, start: number, value: RequestFailure, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
-  try {
-    switch (value.type) {
-      case "ResponseEvicted":
-        target.bytes[start] = 1;
-        return start + 1;
-      case "NotLeader":
-        target.bytes[start] = 2;
-        return writeRequestFailureV4NotLeader(target, start + 1, value);
-      case "InvalidRequest":
-        target.bytes[start] = 3;
-        return writeRequestFailureV4InvalidRequest(target, start + 1, value);
-      case "Overloaded":
-        target.bytes[start] = 4;
-        return writeRequestFailureV4Overloaded(target, start + 1, value);
-      case "SessionExpired":
-        target.bytes[start] = 5;
-        return start + 1;
-      case "KeyReused":
-        target.bytes[start] = 6;
-        return start + 1;
-      case "KeysFull":
-        target.bytes[start] = 7;
-        return start + 1;
-      case "Unsupported":
-        target.bytes[start] = 8;
-        return writeRequestFailureV4Unsupported(target, start + 1, value);
-      case "AttemptOver":
-        target.bytes[start] = 9;
-        return start + 1;
-      case "RequestIdUsed":
-        throw wire.notInVersion(".type", start, value.type, 4);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeRequestFailureV4NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
-  const leaderId = value.leaderId;
-  target.bytes[start] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
-    const leaderIdLength = leaderIdEndField - (start + 3);
-    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    target.view.setUint16(start + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  return leaderIdEnd;
-}
-
-function writeRequestFailureV4InvalidRequest(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureInvalidRequest,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  const cause = value.cause;
-  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
-  let causeEnd = detailEnd + 1;
-  if (cause !== undefined) {
-    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
-    causeEnd = detailEnd + 2;
-  }
-  return causeEnd;
-}
-
-function tagOfRefusalCause(value: RefusalCause, path: string, offset: number): number {
-  switch (value) {
-    case "AnswerTooNew":
-      return 1;
-    default:
-      throw wire.invalidValue(path, offset, value, "a value of RefusalCause");
-  }
-}
-
-function writeRequestFailureV4Overloaded(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureOverloaded,
-): number {
-  const retryAfter = value.retryAfter;
-  wire.writeU32(target, start, retryAfter, ".retryAfter");
-  return start + 4;
-}
-
-function writeRequestFailureV4Unsupported(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureUnsupported,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  return detailEnd;
-}
-
-function writeQueryErrorV4(target: wire.Target, start: number, message: QueryError): number {
-  const correlationId = message.correlationId;
-  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryError.correlationId", start);
-  const correlationIdLength = correlationIdEnd - (start + 2);
-  if (correlationIdLength > 65535) {
-    throw wire.tooLarge("QueryError.correlationId", start, correlationIdLength, "bytes", 65535);
-  }
-  if (correlationIdLength < 1) {
-    throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
-  }
-  target.view.setUint16(start, correlationIdLength);
-  const reason = message.reason;
-  const reasonEnd = writeQueryFailureV4(target, correlationIdEnd, reason, "QueryError.reason");
-  return reasonEnd;
-}
-
-function writeQueryFailureV4(target: wire.Target, start: number, value: QueryFailure, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a QueryFailure");
-  try {
-    switch (value.type) {
-      case "NotLeader":
-        target.bytes[start] = 2;
-        return writeQueryFailureV4NotLeader(target, start + 1, value);
-      case "InvalidRequest":
-        target.bytes[start] = 3;
-        return writeQueryFailureV4InvalidRequest(target, start + 1, value);
-      case "Overloaded":
-        target.bytes[start] = 4;
-        return writeQueryFailureV4Overloaded(target, start + 1, value);
-      case "SessionExpired":
-        target.bytes[start] = 5;
-        return start + 1;
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeQueryFailureV4NotLeader(target: wire.Target, start: number, value: QueryFailureNotLeader): number {
-  const leaderId = value.leaderId;
-  target.bytes[start] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
-    const leaderIdLength = leaderIdEndField - (start + 3);
-    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    target.view.setUint16(start + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  return leaderIdEnd;
-}
-
-function writeQueryFailureV4InvalidRequest(
-  target: wire.Target,
-  start: number,
-  value: QueryFailureInvalidRequest,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  const cause = value.cause;
-  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
-  let causeEnd = detailEnd + 1;
-  if (cause !== undefined) {
-    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
-    causeEnd = detailEnd + 2;
-  }
-  return causeEnd;
-}
-
-function writeQueryFailureV4Overloaded(target: wire.Target, start: number, value: QueryFailureOverloaded): number {
-  const retryAfter = value.retryAfter;
-  wire.writeU32(target, start, retryAfter, ".retryAfter");
-  return start + 4;
-}
-
-function writeClusterChangedV4(target: wire.Target, start: number, message: ClusterChanged): number {
-  const members = message.members;
-  const membersEnd = writeMembers(target, start, members, "ClusterChanged.members");
-  const leaderId = message.leaderId;
-  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = membersEnd + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "ClusterChanged.leaderId", membersEnd + 1);
-    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("ClusterChanged.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(membersEnd + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const schema = message.schema;
-  target.bytes[leaderIdEnd] = schema === undefined ? 0 : 1;
-  let schemaEnd = leaderIdEnd + 1;
-  if (schema !== undefined) {
-    const schemaEndField = writeServiceSchema(target, leaderIdEnd + 1, schema, "ClusterChanged.schema");
-    schemaEnd = schemaEndField;
-  }
-  return schemaEnd;
-}
-
-function writeServerBatchV4(target: wire.Target, start: number, message: ServerBatch): number {
-  const itemsField = message.items;
-  const itemsEnd = writeServerBatchV4Items(target, start, itemsField, "Batch.items");
-  return itemsEnd;
-}
-
-function writeServerBatchV4Items(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<ServerMessage>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as ServerMessage;
-      const elementEnd = writeInnerServerMessageV4(target, offset + 4, item, "");
-      const elementLength = elementEnd - (offset + 4);
-      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
-      wire.setU32(target, offset, elementLength);
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerServerMessageV4(target: wire.Target, start: number, message: ServerMessage, path: string): number {
-  try {
-    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
-    switch (message.type) {
-      case "SessionCreated":
-        target.bytes[start] = 1;
-        return writeSessionCreatedV4(target, start + 1, message);
-      case "SessionContinued":
-        target.bytes[start] = 2;
-        return writeSessionContinuedV4(target, start + 1, message);
-      case "SessionRejected":
-        target.bytes[start] = 3;
-        return writeSessionRejectedV3(target, start + 1, message);
-      case "SessionClosed":
-        target.bytes[start] = 4;
-        return writeSessionClosedV2(target, start + 1, message);
-      case "KeepAliveResponse":
-        target.bytes[start] = 5;
-        return writeKeepAliveResponse(target, start + 1, message);
-      case "ClientResponse":
-        target.bytes[start] = 6;
-        return writeClientResponseV3(target, start + 1, message);
-      case "ServerRequest":
-        target.bytes[start] = 7;
-        return writeServerRequestV3(target, start + 1, message);
-      case "RequestError":
-        target.bytes[start] = 8;
-        return writeRequestErrorV4(target, start + 1, message);
-      case "QueryResponse":
-        target.bytes[start] = 9;
-        return writeQueryResponseV3(target, start + 1, message);
-      case "QueryError":
-        target.bytes[start] = 10;
-        return writeQueryErrorV4(target, start + 1, message);
-      case "ClusterChanged":
-        target.bytes[start] = 11;
-        return writeClusterChangedV4(target, start + 1, message);
-      case "EpochBegan":
-        target.bytes[start] = 13;
-        return writeEpochBegan(target, start + 1, message);
-      case "WatchAnswer":
-        target.bytes[start] = 14;
-        return writeWatchAnswer(target, start + 1, message);
-      case "WatchError":
-        target.bytes[start] = 15;
-        return writeWatchErrorV4(target, start + 1, message);
-      case "WorkRequest":
-        target.bytes[start] = 16;
-        return writeWorkRequestV4(target, start + 1, message);
-      case "WatchesCurrent":
-        target.bytes[start] = 17;
-        return writeWatchesCurrent(target, start + 1, message);
-      case "WatchRefused":
-        target.bytes[start] = 18;
-        return writeWatchRefusedV4(target, start + 1, message);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeWatchErrorV4(target: wire.Target, start: number, message: WatchError): number {
-  const watchId = message.watchId;
-  wire.writeU32(target, start, watchId, "WatchError.watchId");
-  const reason = message.reason;
-  const reasonEnd = writeQueryFailureV4(target, start + 4, reason, "WatchError.reason");
-  return reasonEnd;
-}
-
-function writeWorkRequestV4(target: wire.Target, start: number, message: WorkRequest): number {
-  const workId = message.workId;
-  wire.writeU53(target, start, workId, "WorkRequest.workId");
-  const attempt = message.attempt;
-  wire.writeU32(target, start + 8, attempt, "WorkRequest.attempt");
-  if (attempt < 1) throw wire.outOfRange("WorkRequest.attempt", start + 8, attempt, "the smallest is 1");
-  const capability = message.capability;
-  const capabilityEnd = wire.writeString(target, start + 14, capability, "WorkRequest.capability", start + 12);
-  const capabilityLength = capabilityEnd - (start + 14);
-  if (capabilityLength > 65535) {
-    throw wire.tooLarge("WorkRequest.capability", start + 12, capabilityLength, "bytes", 65535);
-  }
-  target.view.setUint16(start + 12, capabilityLength);
-  const payload = message.payload;
-  const payloadEnd = wire.writeBytes(target, capabilityEnd + 4, payload, "WorkRequest.payload", capabilityEnd);
-  const payloadLength = payloadEnd - (capabilityEnd + 4);
-  if (payloadLength > 2147483647) {
-    throw wire.tooLarge("WorkRequest.payload", capabilityEnd, payloadLength, "bytes", 2147483647);
-  }
-  wire.setU32(target, capabilityEnd, payloadLength);
-  const timeout = message.timeout;
-  target.bytes[payloadEnd] = timeout === undefined ? 0 : 1;
-  let timeoutEnd = payloadEnd + 1;
-  if (timeout !== undefined) {
-    wire.writeU32(target, payloadEnd + 1, timeout, "WorkRequest.timeout");
-    timeoutEnd = payloadEnd + 5;
-  }
-  const logIndex = message.logIndex;
-  wire.writeU53(target, timeoutEnd, logIndex, "WorkRequest.logIndex");
-  const keyField = message.key;
-  target.bytes[timeoutEnd + 8] = keyField === undefined ? 0 : 1;
-  let keyEnd = timeoutEnd + 9;
-  if (keyField !== undefined) {
-    const keyEndField = wire.writeString(target, timeoutEnd + 10, keyField, "WorkRequest.key", timeoutEnd + 9);
-    const keyLength = keyEndField - (timeoutEnd + 10);
-    if (keyLength > 255) throw wire.tooLarge("WorkRequest.key", timeoutEnd + 9, keyLength, "bytes", 255);
-    if (keyLength < 1) throw wire.lengthOutOfRange("WorkRequest.key", timeoutEnd + 9, keyLength, "the smallest is 1");
-    target.bytes[timeoutEnd + 9] = keyLength;
-    keyEnd = keyEndField;
-  }
-  const parts = message.parts;
-  target.bytes[keyEnd] = parts === undefined ? 0 : 1;
-  let partsEnd = keyEnd + 1;
-  if (parts !== undefined) {
-    const partsEndField = writeWorkRequestV4Parts(target, keyEnd + 1, parts, "WorkRequest.parts");
-    partsEnd = partsEndField;
-  }
-  return partsEnd;
-}
-
-function writeWorkRequestV4Parts(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<JobPart>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as JobPart;
-      const elementEnd = writeJobPart(target, offset, item, "");
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-function writeJobPart(target: wire.Target, start: number, value: JobPart, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a JobPart");
-  try {
-    const workId = value.workId;
-    wire.writeU53(target, start, workId, ".workId");
-    const keyField = value.key;
-    target.bytes[start + 8] = keyField === undefined ? 0 : 1;
-    let keyEnd = start + 9;
-    if (keyField !== undefined) {
-      const keyEndField = wire.writeString(target, start + 10, keyField, ".key", start + 9);
-      const keyLength = keyEndField - (start + 10);
-      if (keyLength > 255) throw wire.tooLarge(".key", start + 9, keyLength, "bytes", 255);
-      if (keyLength < 1) throw wire.lengthOutOfRange(".key", start + 9, keyLength, "the smallest is 1");
-      target.bytes[start + 9] = keyLength;
-      keyEnd = keyEndField;
-    }
-    return keyEnd;
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeWatchesCurrent(target: wire.Target, start: number, message: WatchesCurrent): number {
-  const logIndex = message.logIndex;
-  wire.writeU53(target, start, logIndex, "WatchesCurrent.logIndex");
-  return start + 8;
-}
-
-function writeWatchRefusedV4(target: wire.Target, start: number, message: WatchRefused): number {
-  const watchId = message.watchId;
-  wire.writeU32(target, start, watchId, "WatchRefused.watchId");
-  const reason = message.reason;
-  const reasonEnd = writeQueryFailureV4(target, start + 4, reason, "WatchRefused.reason");
-  return reasonEnd;
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeServerMessageV5(target: wire.Target, start: number, message: ServerMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
-  switch (message.type) {
-    case "SessionCreated":
-      target.bytes[start] = 1;
-      return writeSessionCreatedV4(target, start + 1, message);
-    case "SessionContinued":
-      target.bytes[start] = 2;
-      return writeSessionContinuedV4(target, start + 1, message);
-    case "SessionRejected":
-      target.bytes[start] = 3;
-      return writeSessionRejectedV3(target, start + 1, message);
-    case "SessionClosed":
-      target.bytes[start] = 4;
-      return writeSessionClosedV2(target, start + 1, message);
-    case "KeepAliveResponse":
-      target.bytes[start] = 5;
-      return writeKeepAliveResponse(target, start + 1, message);
-    case "ClientResponse":
-      target.bytes[start] = 6;
-      return writeClientResponseV3(target, start + 1, message);
-    case "ServerRequest":
-      target.bytes[start] = 7;
-      return writeServerRequestV3(target, start + 1, message);
-    case "RequestError":
-      target.bytes[start] = 8;
-      return writeRequestErrorV5(target, start + 1, message);
-    case "QueryResponse":
-      target.bytes[start] = 9;
-      return writeQueryResponseV3(target, start + 1, message);
-    case "QueryError":
-      target.bytes[start] = 10;
-      return writeQueryErrorV5(target, start + 1, message);
-    case "ClusterChanged":
-      target.bytes[start] = 11;
-      return writeClusterChangedV4(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 12;
-      return writeServerBatchV5(target, start + 1, message);
-    case "EpochBegan":
-      target.bytes[start] = 13;
-      return writeEpochBegan(target, start + 1, message);
-    case "WatchAnswer":
-      target.bytes[start] = 14;
-      return writeWatchAnswer(target, start + 1, message);
-    case "WatchError":
-      target.bytes[start] = 15;
-      return writeWatchErrorV5(target, start + 1, message);
-    case "WorkRequest":
-      target.bytes[start] = 16;
-      return writeWorkRequestV4(target, start + 1, message);
-    case "WatchesCurrent":
-      target.bytes[start] = 17;
-      return writeWatchesCurrent(target, start + 1, message);
-    case "WatchRefused":
-      target.bytes[start] = 18;
-      return writeWatchRefusedV5(target, start + 1, message);
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
-  }
-}
-
-function writeRequestErrorV5(target: wire.Target, start: number, message: RequestError): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "RequestError.requestId");
-  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
-  const reason = message.reason;
-  const reasonEnd = writeRequestFailureV5(target, start + 8, reason, "RequestError.reason");
-  return reasonEnd;
-}
-
-function writeRequestFailureV5(target: wire.Target, start: number, value: RequestFailure, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
-  try {
-    switch (value.type) {
-      case "ResponseEvicted":
-        target.bytes[start] = 1;
-        return start + 1;
-      case "NotLeader":
-        target.bytes[start] = 2;
-        return writeRequestFailureV5NotLeader(target, start + 1, value);
-      case "InvalidRequest":
-        target.bytes[start] = 3;
-        return writeRequestFailureV5InvalidRequest(target, start + 1, value);
-      case "Overloaded":
-        target.bytes[start] = 4;
-        return writeRequestFailureV5Overloaded(target, start + 1, value);
-      case "SessionExpired":
-        target.bytes[start] = 5;
-        return start + 1;
-      case "KeyReused":
-        target.bytes[start] = 6;
-        return start + 1;
-      case "KeysFull":
-        target.bytes[start] = 7;
-        return start + 1;
-      case "Unsupported":
-        target.bytes[start] = 8;
-        return writeRequestFailureV5Unsupported(target, start + 1, value);
-      case "AttemptOver":
-        target.bytes[start] = 9;
-        return start + 1;
-      case "RequestIdUsed":
-        throw wire.notInVersion(".type", start, value.type, 5);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeRequestFailureV5NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
-  const leaderId = value.leaderId;
-  target.bytes[start] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
-    const leaderIdLength = leaderIdEndField - (start + 3);
-    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    target.view.setUint16(start + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  return leaderIdEnd;
-}
-
-function writeRequestFailureV5InvalidRequest(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureInvalidRequest,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  const cause = value.cause;
-  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
-  let causeEnd = detailEnd + 1;
-  if (cause !== undefined) {
-    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
-    causeEnd = detailEnd + 2;
-  }
-  const refusal = value.refusal;
-  target.bytes[causeEnd] = refusal === undefined ? 0 : 1;
-  let refusalEnd = causeEnd + 1;
-  if (refusal !== undefined) {
-    const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
-    refusalEnd = refusalEndField;
-  }
-  return refusalEnd;
-}
-
-function writeRefusal(target: wire.Target, start: number, value: Refusal, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a Refusal");
-  try {
-    const kind = value.kind;
-    target.bytes[start] = tagOfRefusalKind(kind, ".kind", start);
-    const detail = value.detail;
-    const detailEnd = wire.writeString(target, start + 3, detail, ".detail", start + 1);
-    const detailLength = detailEnd - (start + 3);
-    if (detailLength > 65535) throw wire.tooLarge(".detail", start + 1, detailLength, "bytes", 65535);
-    if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start + 1, detailLength, "the largest is 1024");
-    target.view.setUint16(start + 1, detailLength);
-    const limit = value.limit;
-    target.bytes[detailEnd] = limit === undefined ? 0 : 1;
-    let limitEnd = detailEnd + 1;
-    if (limit !== undefined) {
-      const limitEndField = wire.writeString(target, detailEnd + 2, limit, ".limit", detailEnd + 1);
-      const limitLength = limitEndField - (detailEnd + 2);
-      if (limitLength > 255) throw wire.tooLarge(".limit", detailEnd + 1, limitLength, "bytes", 255);
-      target.bytes[detailEnd + 1] = limitLength;
-      limitEnd = limitEndField;
-    }
-    const retryAfter = value.retryAfter;
-    target.bytes[limitEnd] = retryAfter === undefined ? 0 : 1;
-    let retryAfterEnd = limitEnd + 1;
-    if (retryAfter !== undefined) {
-      wire.writeU53(target, limitEnd + 1, retryAfter, ".retryAfter");
-      retryAfterEnd = limitEnd + 9;
-    }
-    const activeVersion = value.activeVersion;
-    target.bytes[retryAfterEnd] = activeVersion === undefined ? 0 : 1;
-    let activeVersionEnd = retryAfterEnd + 1;
-    if (activeVersion !== undefined) {
-      wire.writeU32(target, retryAfterEnd + 1, activeVersion, ".activeVersion");
-      activeVersionEnd = retryAfterEnd + 5;
-    }
-    return activeVersionEnd;
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function tagOfRefusalKind(value: RefusalKind, path: string, offset: number): number {
-  if (wire.isUnknownTag(value)) {
-    if (!Number.isInteger(value.unknown) || value.unknown < 0 || value.unknown > 255) {
-      throw wire.invalidValue(`${path}.unknown`, offset, value.unknown, "an integer from 0 to 255");
-    }
-    return value.unknown;
-  }
-  switch (value) {
-    case "Declined":
-      return 1;
-    case "Forbidden":
-      return 2;
-    case "Overloaded":
-      return 3;
-    case "Full":
-      return 4;
-    case "Migrating":
-      return 5;
-    case "Bug":
-      return 6;
-    case "HandlerFault":
-      return 7;
-    case "AnswerTooNew":
-      return 8;
-    case "NotInActiveVersion":
-      return 9;
-    default:
-      throw wire.invalidValue(path, offset, value, "a value of RefusalKind");
-  }
-}
-
-function writeRequestFailureV5Overloaded(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureOverloaded,
-): number {
-  const retryAfter = value.retryAfter;
-  wire.writeU32(target, start, retryAfter, ".retryAfter");
-  return start + 4;
-}
-
-function writeRequestFailureV5Unsupported(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureUnsupported,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  const refusal = value.refusal;
-  target.bytes[detailEnd] = refusal === undefined ? 0 : 1;
-  let refusalEnd = detailEnd + 1;
-  if (refusal !== undefined) {
-    const refusalEndField = writeRefusal(target, detailEnd + 1, refusal, ".refusal");
-    refusalEnd = refusalEndField;
-  }
-  return refusalEnd;
-}
-
-function writeQueryErrorV5(target: wire.Target, start: number, message: QueryError): number {
-  const correlationId = message.correlationId;
-  const correlationIdEnd = wire.writeString(target, start + 2, correlationId, "QueryError.correlationId", start);
-  const correlationIdLength = correlationIdEnd - (start + 2);
-  if (correlationIdLength > 65535) {
-    throw wire.tooLarge("QueryError.correlationId", start, correlationIdLength, "bytes", 65535);
-  }
-  if (correlationIdLength < 1) {
-    throw wire.lengthOutOfRange("QueryError.correlationId", start, correlationIdLength, "the smallest is 1");
-  }
-  target.view.setUint16(start, correlationIdLength);
-  const reason = message.reason;
-  const reasonEnd = writeQueryFailureV5(target, correlationIdEnd, reason, "QueryError.reason");
-  return reasonEnd;
-}
-
-function writeQueryFailureV5(target: wire.Target, start: number, value: QueryFailure, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a QueryFailure");
-  try {
-    switch (value.type) {
-      case "NotLeader":
-        target.bytes[start] = 2;
-        return writeQueryFailureV5NotLeader(target, start + 1, value);
-      case "InvalidRequest":
-        target.bytes[start] = 3;
-        return writeQueryFailureV5InvalidRequest(target, start + 1, value);
-      case "Overloaded":
-        target.bytes[start] = 4;
-        return writeQueryFailureV5Overloaded(target, start + 1, value);
-      case "SessionExpired":
-        target.bytes[start] = 5;
-        return start + 1;
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of QueryFailure");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeQueryFailureV5NotLeader(target: wire.Target, start: number, value: QueryFailureNotLeader): number {
-  const leaderId = value.leaderId;
-  target.bytes[start] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
-    const leaderIdLength = leaderIdEndField - (start + 3);
-    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    target.view.setUint16(start + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  return leaderIdEnd;
-}
-
-function writeQueryFailureV5InvalidRequest(
-  target: wire.Target,
-  start: number,
-  value: QueryFailureInvalidRequest,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  const cause = value.cause;
-  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
-  let causeEnd = detailEnd + 1;
-  if (cause !== undefined) {
-    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
-    causeEnd = detailEnd + 2;
-  }
-  const refusal = value.refusal;
-  target.bytes[causeEnd] = refusal === undefined ? 0 : 1;
-  let refusalEnd = causeEnd + 1;
-  if (refusal !== undefined) {
-    const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
-    refusalEnd = refusalEndField;
-  }
-  return refusalEnd;
-}
-
-function writeQueryFailureV5Overloaded(target: wire.Target, start: number, value: QueryFailureOverloaded): number {
-  const retryAfter = value.retryAfter;
-  wire.writeU32(target, start, retryAfter, ".retryAfter");
-  return start + 4;
-}
-
-function writeServerBatchV5(target: wire.Target, start: number, message: ServerBatch): number {
-  const itemsField = message.items;
-  const itemsEnd = writeServerBatchV5Items(target, start, itemsField, "Batch.items");
-  return itemsEnd;
-}
-
-function writeServerBatchV5Items(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<ServerMessage>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as ServerMessage;
-      const elementEnd = writeInnerServerMessageV5(target, offset + 4, item, "");
-      const elementLength = elementEnd - (offset + 4);
-      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
-      wire.setU32(target, offset, elementLength);
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerServerMessageV5(target: wire.Target, start: number, message: ServerMessage, path: string): number {
-  try {
-    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
-    switch (message.type) {
-      case "SessionCreated":
-        target.bytes[start] = 1;
-        return writeSessionCreatedV4(target, start + 1, message);
-      case "SessionContinued":
-        target.bytes[start] = 2;
-        return writeSessionContinuedV4(target, start + 1, message);
-      case "SessionRejected":
-        target.bytes[start] = 3;
-        return writeSessionRejectedV3(target, start + 1, message);
-      case "SessionClosed":
-        target.bytes[start] = 4;
-        return writeSessionClosedV2(target, start + 1, message);
-      case "KeepAliveResponse":
-        target.bytes[start] = 5;
-        return writeKeepAliveResponse(target, start + 1, message);
-      case "ClientResponse":
-        target.bytes[start] = 6;
-        return writeClientResponseV3(target, start + 1, message);
-      case "ServerRequest":
-        target.bytes[start] = 7;
-        return writeServerRequestV3(target, start + 1, message);
-      case "RequestError":
-        target.bytes[start] = 8;
-        return writeRequestErrorV5(target, start + 1, message);
-      case "QueryResponse":
-        target.bytes[start] = 9;
-        return writeQueryResponseV3(target, start + 1, message);
-      case "QueryError":
-        target.bytes[start] = 10;
-        return writeQueryErrorV5(target, start + 1, message);
-      case "ClusterChanged":
-        target.bytes[start] = 11;
-        return writeClusterChangedV4(target, start + 1, message);
-      case "EpochBegan":
-        target.bytes[start] = 13;
-        return writeEpochBegan(target, start + 1, message);
-      case "WatchAnswer":
-        target.bytes[start] = 14;
-        return writeWatchAnswer(target, start + 1, message);
-      case "WatchError":
-        target.bytes[start] = 15;
-        return writeWatchErrorV5(target, start + 1, message);
-      case "WorkRequest":
-        target.bytes[start] = 16;
-        return writeWorkRequestV4(target, start + 1, message);
-      case "WatchesCurrent":
-        target.bytes[start] = 17;
-        return writeWatchesCurrent(target, start + 1, message);
-      case "WatchRefused":
-        target.bytes[start] = 18;
-        return writeWatchRefusedV5(target, start + 1, message);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeWatchErrorV5(target: wire.Target, start: number, message: WatchError): number {
-  const watchId = message.watchId;
-  wire.writeU32(target, start, watchId, "WatchError.watchId");
-  const reason = message.reason;
-  const reasonEnd = writeQueryFailureV5(target, start + 4, reason, "WatchError.reason");
-  return reasonEnd;
-}
-
-function writeWatchRefusedV5(target: wire.Target, start: number, message: WatchRefused): number {
-  const watchId = message.watchId;
-  wire.writeU32(target, start, watchId, "WatchRefused.watchId");
-  const reason = message.reason;
-  const reasonEnd = writeQueryFailureV5(target, start + 4, reason, "WatchRefused.reason");
-  return reasonEnd;
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeServerMessageV6(target: wire.Target, start: number, message: ServerMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
-  switch (message.type) {
-    case "SessionCreated":
-      target.bytes[start] = 1;
-      return writeSessionCreatedV4(target, start + 1, message);
-    case "SessionContinued":
-      target.bytes[start] = 2;
-      return writeSessionContinuedV4(target, start + 1, message);
-    case "SessionRejected":
-      target.bytes[start] = 3;
-      return writeSessionRejectedV3(target, start + 1, message);
-    case "SessionClosed":
-      target.bytes[start] = 4;
-      return writeSessionClosedV2(target, start + 1, message);
-    case "KeepAliveResponse":
-      target.bytes[start] = 5;
-      return writeKeepAliveResponse(target, start + 1, message);
-    case "ClientResponse":
-      target.bytes[start] = 6;
-      return writeClientResponseV3(target, start + 1, message);
-    case "ServerRequest":
-      target.bytes[start] = 7;
-      return writeServerRequestV3(target, start + 1, message);
-    case "RequestError":
-      target.bytes[start] = 8;
-      return writeRequestErrorV5(target, start + 1, message);
-    case "QueryResponse":
-      target.bytes[start] = 9;
-      return writeQueryResponseV3(target, start + 1, message);
-    case "QueryError":
-      target.bytes[start] = 10;
-      return writeQueryErrorV5(target, start + 1, message);
-    case "ClusterChanged":
-      target.bytes[start] = 11;
-      return writeClusterChangedV4(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 12;
-      return writeServerBatchV6(target, start + 1, message);
-    case "EpochBegan":
-      target.bytes[start] = 13;
-      return writeEpochBegan(target, start + 1, message);
-    case "WatchAnswer":
-      target.bytes[start] = 14;
-      return writeWatchAnswer(target, start + 1, message);
-    case "WatchError":
-      target.bytes[start] = 15;
-      return writeWatchErrorV5(target, start + 1, message);
-    case "WorkRequest":
-      target.bytes[start] = 16;
-      return writeWorkRequestV4(target, start + 1, message);
-    case "WatchesCurrent":
-      target.bytes[start] = 17;
-      return writeWatchesCurrent(target, start + 1, message);
-    case "WatchRefused":
-      target.bytes[start] = 18;
-      return writeWatchRefusedV5(target, start + 1, message);
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
-  }
-}
-
-function writeServerBatchV6(target: wire.Target, start: number, message: ServerBatch): number {
-  const itemsField = message.items;
-  const itemsEnd = writeServerBatchV6Items(target, start, itemsField, "Batch.items");
-  return itemsEnd;
-}
-
-function writeServerBatchV6Items(
-  target: wire.Target,
-  start: number,
-  value: ReadonlyArray<ServerMessage>,
-  path: string,
-): number {
-  if (!wire.isList(value)) throw wire.invalidValue(path, start, value, "an array");
-  const count = value.length;
-  if (count > 65535) throw wire.tooLarge(path, start, count, "entries", 65535);
-  if (count < 1) throw wire.countOutOfRange(path, start, count, "the smallest is 1");
-  target.view.setUint16(start, count);
-  let offset = start + 2;
-  let index = 0;
-  try {
-    for (; index < count; index++) {
-      const item = value[index] as ServerMessage;
-      const elementEnd = writeInnerServerMessageV6(target, offset + 4, item, "");
-      const elementLength = elementEnd - (offset + 4);
-      if (elementLength > 4294967295) throw wire.tooLarge("", offset, elementLength, "bytes", 4294967295);
-      wire.setU32(target, offset, elementLength);
-      offset = elementEnd;
-    }
-  } catch (error) {
-    throw wire.within(error, `${path}[${index}]`);
-  }
-  return offset;
-}
-
-/** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerServerMessageV6(target: wire.Target, start: number, message: ServerMessage, path: string): number {
-  try {
-    if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
-    switch (message.type) {
-      case "SessionCreated":
-        target.bytes[start] = 1;
-        return writeSessionCreatedV4(target, start + 1, message);
-      case "SessionContinued":
-        target.bytes[start] = 2;
-        return writeSessionContinuedV4(target, start + 1, message);
-      case "SessionRejected":
-        target.bytes[start] = 3;
-        return writeSessionRejectedV3(target, start + 1, message);
-      case "SessionClosed":
-        target.bytes[start] = 4;
-        return writeSessionClosedV2(target, start + 1, message);
-      case "KeepAliveResponse":
-        target.bytes[start] = 5;
-        return writeKeepAliveResponse(target, start + 1, message);
-      case "ClientResponse":
-        target.bytes[start] = 6;
-        return writeClientResponseV3(target, start + 1, message);
-      case "ServerRequest":
-        target.bytes[start] = 7;
-        return writeServerRequestV3(target, start + 1, message);
-      case "RequestError":
-        target.bytes[start] = 8;
-        return writeRequestErrorV5(target, start + 1, message);
-      case "QueryResponse":
-        target.bytes[start] = 9;
-        return writeQueryResponseV3(target, start + 1, message);
-      case "QueryError":
-        target.bytes[start] = 10;
-        return writeQueryErrorV5(target, start + 1, message);
-      case "ClusterChanged":
-        target.bytes[start] = 11;
-        return writeClusterChangedV4(target, start + 1, message);
-      case "EpochBegan":
-        target.bytes[start] = 13;
-        return writeEpochBegan(target, start + 1, message);
-      case "WatchAnswer":
-        target.bytes[start] = 14;
-        return writeWatchAnswer(target, start + 1, message);
-      case "WatchError":
-        target.bytes[start] = 15;
-        return writeWatchErrorV5(target, start + 1, message);
-      case "WorkRequest":
-        target.bytes[start] = 16;
-        return writeWorkRequestV4(target, start + 1, message);
-      case "WatchesCurrent":
-        target.bytes[start] = 17;
-        return writeWatchesCurrent(target, start + 1, message);
-      case "WatchRefused":
-        target.bytes[start] = 18;
-        return writeWatchRefusedV5(target, start + 1, message);
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(message, "type"), "the type of a ServerMessage that another can hold");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-/** Writes a message from its tag on, and returns where it ends. */
-function writeServerMessageV7(target: wire.Target, start: number, message: ServerMessage): number {
-  if (!wire.isObject(message)) throw wire.invalidValue("message", start, message, "a ServerMessage");
-  switch (message.type) {
-    case "SessionCreated":
-      target.bytes[start] = 1;
-      return writeSessionCreatedV7(target, start + 1, message);
-    case "SessionContinued":
-      target.bytes[start] = 2;
-      return writeSessionContinuedV7(target, start + 1, message);
-    case "SessionRejected":
-      target.bytes[start] = 3;
-      return writeSessionRejectedV3(target, start + 1, message);
-    case "SessionClosed":
-      target.bytes[start] = 4;
-      return writeSessionClosedV2(target, start + 1, message);
-    case "KeepAliveResponse":
-      target.bytes[start] = 5;
-      return writeKeepAliveResponse(target, start + 1, message);
-    case "ClientResponse":
-      target.bytes[start] = 6;
-      return writeClientResponseV3(target, start + 1, message);
-    case "ServerRequest":
-      target.bytes[start] = 7;
-      return writeServerRequestV3(target, start + 1, message);
-    case "RequestError":
-      target.bytes[start] = 8;
-      return writeRequestErrorV7(target, start + 1, message);
-    case "QueryResponse":
-      target.bytes[start] = 9;
-      return writeQueryResponseV3(target, start + 1, message);
-    case "QueryError":
-      target.bytes[start] = 10;
-      return writeQueryErrorV5(target, start + 1, message);
-    case "ClusterChanged":
-      target.bytes[start] = 11;
-      return writeClusterChangedV4(target, start + 1, message);
-    case "Batch":
-      target.bytes[start] = 12;
-      return writeServerBatchV7(target, start + 1, message);
-    case "EpochBegan":
-      target.bytes[start] = 13;
-      return writeEpochBegan(target, start + 1, message);
-    case "WatchAnswer":
-      target.bytes[start] = 14;
-      return writeWatchAnswer(target, start + 1, message);
-    case "WatchError":
-      target.bytes[start] = 15;
-      return writeWatchErrorV5(target, start + 1, message);
-    case "WorkRequest":
-      target.bytes[start] = 16;
-      return writeWorkRequestV4(target, start + 1, message);
-    case "WatchesCurrent":
-      target.bytes[start] = 17;
-      return writeWatchesCurrent(target, start + 1, message);
-    case "WatchRefused":
-      target.bytes[start] = 18;
-      return writeWatchRefusedV5(target, start + 1, message);
-    default:
-      throw wire.invalidValue("message.type", start, Reflect.get(message, "type"), "the type of a ServerMessage");
-  }
-}
-
-function writeSessionCreatedV7(target: wire.Target, start: number, message: SessionCreated): number {
-  const sessionId = message.sessionId;
-  const sessionIdEnd = wire.writeString(target, start + 1, sessionId, "SessionCreated.sessionId", start);
-  const sessionIdLength = sessionIdEnd - (start + 1);
-  if (sessionIdLength > 255) throw wire.tooLarge("SessionCreated.sessionId", start, sessionIdLength, "bytes", 255);
-  if (sessionIdLength < 1) {
-    throw wire.lengthOutOfRange("SessionCreated.sessionId", start, sessionIdLength, "the smallest is 1");
-  }
-  target.bytes[start] = sessionIdLength;
-  const nonce = message.nonce;
-  wire.writeI64(target, sessionIdEnd, nonce, "SessionCreated.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionCreated.nonce", sessionIdEnd, nonce, "which is not allowed");
-  const sessionTimeout = message.sessionTimeout;
-  wire.writeU32(target, sessionIdEnd + 8, sessionTimeout, "SessionCreated.sessionTimeout");
-  const members = message.members;
-  const membersEnd = writeMembers(target, sessionIdEnd + 12, members, "SessionCreated.members");
-  const leaderId = message.leaderId;
-  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = membersEnd + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionCreated.leaderId", membersEnd + 1);
-    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionCreated.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(membersEnd + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const serverTime = message.serverTime;
-  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
-  let serverTimeEnd = leaderIdEnd + 1;
-  if (serverTime !== undefined) {
-    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionCreated.serverTime");
-    serverTimeEnd = leaderIdEnd + 9;
-  }
-  const history = message.history;
-  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
-  let historyEnd = serverTimeEnd + 1;
-  if (history !== undefined) {
-    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionCreated.history");
-    historyEnd = historyEndField;
-  }
-  const identity = message.identity;
-  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
-  let identityEnd = historyEnd + 1;
-  if (identity !== undefined) {
-    const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionCreated.identity");
-    identityEnd = identityEndField;
-  }
-  const schema = message.schema;
-  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
-  let schemaEnd = identityEnd + 1;
-  if (schema !== undefined) {
-    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionCreated.schema");
-    schemaEnd = schemaEndField;
-  }
-  const hasEndHandler = message.hasEndHandler;
-  target.bytes[schemaEnd] = hasEndHandler === undefined ? 0 : 1;
-  let hasEndHandlerEnd = schemaEnd + 1;
-  if (hasEndHandler !== undefined) {
-    wire.writeBool(target, schemaEnd + 1, hasEndHandler, "SessionCreated.hasEndHandler");
-    hasEndHandlerEnd = schemaEnd + 2;
-  }
-  return hasEndHandlerEnd;
-}
-
-function writeSessionContinuedV7(target: wire.Target, start: number, message: SessionContinued): number {
-  const nonce = message.nonce;
-  wire.writeI64(target, start, nonce, "SessionContinued.nonce");
-  if (nonce === 0n) throw wire.outOfRange("SessionContinued.nonce", start, nonce, "which is not allowed");
-  const sessionTimeout = message.sessionTimeout;
-  wire.writeU32(target, start + 8, sessionTimeout, "SessionContinued.sessionTimeout");
-  const members = message.members;
-  const membersEnd = writeMembers(target, start + 12, members, "SessionContinued.members");
-  const leaderId = message.leaderId;
-  target.bytes[membersEnd] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = membersEnd + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, membersEnd + 3, leaderId, "SessionContinued.leaderId", membersEnd + 1);
-    const leaderIdLength = leaderIdEndField - (membersEnd + 3);
-    if (leaderIdLength > 65535) {
-      throw wire.tooLarge("SessionContinued.leaderId", membersEnd + 1, leaderIdLength, "bytes", 65535);
-    }
-    target.view.setUint16(membersEnd + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  const serverTime = message.serverTime;
-  target.bytes[leaderIdEnd] = serverTime === undefined ? 0 : 1;
-  let serverTimeEnd = leaderIdEnd + 1;
-  if (serverTime !== undefined) {
-    wire.writeI53(target, leaderIdEnd + 1, serverTime, "SessionContinued.serverTime");
-    serverTimeEnd = leaderIdEnd + 9;
-  }
-  const history = message.history;
-  target.bytes[serverTimeEnd] = history === undefined ? 0 : 1;
-  let historyEnd = serverTimeEnd + 1;
-  if (history !== undefined) {
-    const historyEndField = writeHistory(target, serverTimeEnd + 1, history, "SessionContinued.history");
-    historyEnd = historyEndField;
-  }
-  const identity = message.identity;
-  target.bytes[historyEnd] = identity === undefined ? 0 : 1;
-  let identityEnd = historyEnd + 1;
-  if (identity !== undefined) {
-    const identityEndField = writeIdentity(target, historyEnd + 1, identity, "SessionContinued.identity");
-    identityEnd = identityEndField;
-  }
-  const schema = message.schema;
-  target.bytes[identityEnd] = schema === undefined ? 0 : 1;
-  let schemaEnd = identityEnd + 1;
-  if (schema !== undefined) {
-    const schemaEndField = writeServiceSchema(target, identityEnd + 1, schema, "SessionContinued.schema");
-    schemaEnd = schemaEndField;
-  }
-  const hasEndHandler = message.hasEndHandler;
-  target.bytes[schemaEnd] = hasEndHandler === undefined ? 0 : 1;
-  let hasEndHandlerEnd = schemaEnd + 1;
-  if (hasEndHandler !== undefined) {
-    wire.writeBool(target, schemaEnd + 1, hasEndHandler, "SessionContinued.hasEndHandler");
-    hasEndHandlerEnd = schemaEnd + 2;
-  }
-  return hasEndHandlerEnd;
-}
-
-function writeRequestErrorV7(target: wire.Target, start: number, message: RequestError): number {
-  const requestId = message.requestId;
-  wire.writeI53(target, start, requestId, "RequestError.requestId");
-  if (requestId < 0) throw wire.outOfRange("RequestError.requestId", start, requestId, "the smallest is 0");
-  const reason = message.reason;
-  const reasonEnd = writeRequestFailureV7(target, start + 8, reason, "RequestError.reason");
-  return reasonEnd;
-}
-
-function writeRequestFailureV7(target: wire.Target, start: number, value: RequestFailure, path: string): number {
-  if (!wire.isObject(value)) throw wire.invalidValue(path, start, value, "a RequestFailure");
-  try {
-    switch (value.type) {
-      case "ResponseEvicted":
-        target.bytes[start] = 1;
-        return start + 1;
-      case "NotLeader":
-        target.bytes[start] = 2;
-        return writeRequestFailureV7NotLeader(target, start + 1, value);
-      case "InvalidRequest":
-        target.bytes[start] = 3;
-        return writeRequestFailureV7InvalidRequest(target, start + 1, value);
-      case "Overloaded":
-        target.bytes[start] = 4;
-        return writeRequestFailureV7Overloaded(target, start + 1, value);
-      case "SessionExpired":
-        target.bytes[start] = 5;
-        return start + 1;
-      case "KeyReused":
-        target.bytes[start] = 6;
-        return start + 1;
-      case "KeysFull":
-        target.bytes[start] = 7;
-        return start + 1;
-      case "Unsupported":
-        target.bytes[start] = 8;
-        return writeRequestFailureV7Unsupported(target, start + 1, value);
-      case "AttemptOver":
-        target.bytes[start] = 9;
-        return start + 1;
-      case "RequestIdUsed":
-        target.bytes[start] = 10;
-        return start + 1;
-      default:
-        throw wire.invalidValue(".type", start, Reflect.get(value, "type"), "a case of RequestFailure");
-    }
-  } catch (error) {
-    throw wire.within(error, path);
-  }
-}
-
-function writeRequestFailureV7NotLeader(target: wire.Target, start: number, value: RequestFailureNotLeader): number {
-  const leaderId = value.leaderId;
-  target.bytes[start] = leaderId === undefined ? 0 : 1;
-  let leaderIdEnd = start + 1;
-  if (leaderId !== undefined) {
-    const leaderIdEndField = wire.writeString(target, start + 3, leaderId, ".leaderId", start + 1);
-    const leaderIdLength = leaderIdEndField - (start + 3);
-    if (leaderIdLength > 65535) throw wire.tooLarge(".leaderId", start + 1, leaderIdLength, "bytes", 65535);
-    target.view.setUint16(start + 1, leaderIdLength);
-    leaderIdEnd = leaderIdEndField;
-  }
-  return leaderIdEnd;
-}
-
-function writeRequestFailureV7InvalidRequest(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureInvalidRequest,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  const cause = value.cause;
-  target.bytes[detailEnd] = cause === undefined ? 0 : 1;
-  let causeEnd = detailEnd + 1;
-  if (cause !== undefined) {
-    target.bytes[detailEnd + 1] = tagOfRefusalCause(cause, ".cause", detailEnd + 1);
-    causeEnd = detailEnd + 2;
-  }
-  const refusal = value.refusal;
-  target.bytes[causeEnd] = refusal === undefined ? 0 : 1;
-  let refusalEnd = causeEnd + 1;
-  if (refusal !== undefined) {
-    const refusalEndField = writeRefusal(target, causeEnd + 1, refusal, ".refusal");
-    refusalEnd = refusalEndField;
-  }
-  return refusalEnd;
-}
-
-function writeRequestFailureV7Overloaded(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureOverloaded,
-): number {
-  const retryAfter = value.retryAfter;
-  wire.writeU32(target, start, retryAfter, ".retryAfter");
-  return start + 4;
-}
-
-function writeRequestFailureV7Unsupported(
-  target: wire.Target,
-  start: number,
-  value: RequestFailureUnsupported,
-): number {
-  const detail = value.detail;
-  const detailEnd = wire.writeString(target, start + 2, detail, ".detail", start);
-  const detailLength = detailEnd - (start + 2);
-  if (detailLength > 65535) throw wire.tooLarge(".detail", start, detailLength, "bytes", 65535);
-  if (detailLength > 1024) throw wire.lengthOutOfRange(".detail", start, detailLength, "the largest is 1024");
-  target.view.setUint16(start, detailLength);
-  const refusal = value.refusal;
-  target.bytes[detailEnd] = refusal === undefined ? 0 : 1;
-  let refusalEnd = detailEnd + 1;
-  if (refusal !== undefined) {
-    const refusalEndField = writeRefusal(target, detailEnd + 1, refusal, ".refusal");
-    refusalEnd = refusalEndField;
-  }
-  return refusalEnd;
-}
-
-function writeServerBatchV7(target: wire.Target, start: number, message: ServerBatch): number {
+function writeServerBatchV7(target: wire.Slab, start: number, message: ServerBatch): number {
   const itemsField = message.items;
   const itemsEnd = writeServerBatchV7Items(target, start, itemsField, "Batch.items");
   return itemsEnd;
 }
 
 function writeServerBatchV7Items(
-  target: wire.Target,
+  target: wire.Slab,
   start: number,
   value: ReadonlyArray<ServerMessage>,
   path: string,
@@ -8127,7 +7574,7 @@ function writeServerBatchV7Items(
 }
 
 /** Writes a message inside another one. A nested message cannot contain messages itself, so nothing nests deeper. */
-function writeInnerServerMessageV7(target: wire.Target, start: number, message: ServerMessage, path: string): number {
+function writeInnerServerMessageV7(target: wire.Slab, start: number, message: ServerMessage, path: string): number {
   try {
     if (!wire.isObject(message)) throw wire.invalidValue("", start, message, "a ServerMessage");
     switch (message.type) {
@@ -8202,14 +7649,8 @@ export function encodeServerMessageInto(
   target: Uint8Array,
   offset: number,
 ): number {
-  if (!wire.hasRoom(target, offset, sizeMaxServerFrame(message, version))) {
-    return wire.copyInto(encodeServerMessage(message, version), target, offset);
-  }
-  try {
-    return writeServerFrame(wire.targetOf(target), offset, message, version);
-  } catch (error) {
-    throw wire.fromFrameStart(wire.forVersion(error, version), offset);
-  }
+  const slab = wire.openSlabIn(target, offset);
+  return slab.endIn(writeServerFrame(slab, message, version), target, offset);
 }
 
 /**
@@ -8217,13 +7658,8 @@ export function encodeServerMessageInto(
  * `encodeServerMessage`.
  */
 export function byteLengthOfServerMessage(message: ServerMessage, version: ProtocolVersion): number {
-  const slab = wire.reserve(sizeMaxServerFrame(message, version));
-  const start = slab.used;
-  try {
-    return writeServerFrame(slab, start, message, version) - start;
-  } catch (error) {
-    throw wire.fromFrameStart(wire.forVersion(error, version), start);
-  }
+  const slab = wire.openSlab();
+  return slab.measure(writeServerFrame(slab, message, version));
 }
 
 /**

@@ -15,8 +15,8 @@ export function requireCodeFormat(format: number): void {
 }
 
 /**
- * Codecs of 0.5.0 and before state no format. They work, except for the bit-packed messages of 0.1.0 and 0.2.0, whose
- * functions lead here. The type of the parameters lets the compiler give the same advice.
+ * Codecs of 0.5.0 and before state no format. They work, except for those with custom functions or padding, and the bit-packed
+ * messages of 0.1.0 and 0.2.0. What they call leads here. The type of the parameters lets the compiler give the same advice.
  */
 export function refuseCodec(..._: readonly "run hawser generate"[]): never {
   throw new Error(`this codec ${GENERATE_AGAIN}`);

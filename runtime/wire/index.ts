@@ -10,6 +10,7 @@ export type { EncodedFrame } from "./encoded-frame.ts";
 export * from "./encodings.ts";
 export * from "./ends.ts";
 export {
+  refuseCodec as FrameMemory,
   refuseCodec as pack,
   refuseCodec as readBit,
   refuseCodec as requirePackedEnd,
@@ -30,7 +31,7 @@ export { spendHeap } from "./reading-budget.ts";
 export * from "./scalars.ts";
 export { Scale } from "./scale.ts";
 export * from "./shared-bits.ts";
-export { checkedFrameEnd, copyInto, hasRoom, reserve, Slab } from "./slab.ts";
+export { checkedFrameEnd, copyInto, hasRoom, openSlab, openSlabIn, reserve, type Slab, targetOf } from "./slab.ts";
 export { olderValue } from "./stored-rules.ts";
 export { FrameCutter, frameMeasurer, type StreamOptions } from "./stream/frame-cutter.ts";
 export { type FrameEnd, type FrameInstruction, type FrameSigns, lengthPrefix } from "./stream/instructions.ts";
@@ -40,7 +41,7 @@ export { type ChunkSource, type MessageStream, messageStream } from "./stream/me
 export type { SkipListener } from "./stream/skipping-readers.ts";
 export { type DecodeAt, type DecoderOptions, type FamilyStream, StreamDecoder } from "./stream/stream-decoder.ts";
 export * from "./strings.ts";
-export * from "./target.ts";
+export type { Target } from "./target.ts";
 export * from "./values.ts";
 export * from "./varints.ts";
 export * from "./wire-error.ts";

@@ -1,4 +1,4 @@
-import type { Checksum, WrittenFrame } from "./own-type.ts";
+import type { Checksum } from "./own-type.ts";
 import type { Target } from "./target.ts";
 import { invalidValue, WireError, wrongBytes } from "./wire-error.ts";
 
@@ -16,19 +16,6 @@ export function refused(error: unknown, path: string, offset: number): WireError
 export function writtenEnd({ bytes }: Target, start: number, end: number): number {
   if (end >= start && end <= bytes.length) return end;
   throw new Error(`is not written: its function gives the end ${end} for the start ${start}`);
-}
-
-/** The frame that is being written. Custom functions use it to remember where they have written something. */
-export class FrameMemory implements WrittenFrame {
-  start = 0;
-  memory: Map<string, number> = new Map();
-
-  /** Begins a frame at `start`. */
-  begin(start: number): void {
-    this.start = start;
-    // A new map takes less time than clearing one.
-    if (this.memory.size > 0) this.memory = new Map();
-  }
 }
 
 /** Computes a checksum of the bytes from `start` to `end`. */

@@ -29,14 +29,14 @@ export function customReader(file: CodecFile, name: string): string {
 export function customWriter(file: CodecFile, name: string): string {
   return file.function(`write${baseName(file, name)}`, () => ({
     parameters: [
-      "target: wire.Target",
+      "target: wire.Slab",
       "start: number",
       `value: wire.OwnValue<typeof ${file.customFunction(name)}>`,
       "path: string",
     ],
     returns: "number",
     body(writer) {
-      const write = `${file.customFunction(name)}.write(value, target.bytes, start, ${file.frameMemory()})`;
+      const write = `${file.customFunction(name)}.write(value, target.bytes, start, target)`;
       writer
         .write("try ")
         .inlineBlock(() => writer.writeLine(`return wire.writtenEnd(target, start, ${write});`))

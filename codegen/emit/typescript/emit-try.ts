@@ -16,7 +16,8 @@ export function catchShifted(writer: CodeBlockWriter, start: string, body: () =>
   emitTry(writer, `wire.fromFrameStart(error, -${operand(start)})`, body);
 }
 
-function emitTry(writer: CodeBlockWriter, thrown: string, body: () => void, before?: () => void): void {
+/** Emits a block that throws `thrown` in place of any `error` within it. */
+export function emitTry(writer: CodeBlockWriter, thrown: string, body: () => void, before?: () => void): void {
   writer
     .write("try ")
     .inlineBlock(body)

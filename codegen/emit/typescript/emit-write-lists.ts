@@ -25,7 +25,7 @@ export function listWriter(
   inherited: Inherited,
 ): CodecFunction {
   return {
-    parameters: ["target: wire.Target", "start: number", `value: ${typeText(value.step, context)}`, "path: string"],
+    parameters: ["target: wire.Slab", "start: number", `value: ${typeText(value.step, context)}`, "path: string"],
     inherited: inheritedParameters(inherited, context),
     returns: "number",
     body: (writer) => {

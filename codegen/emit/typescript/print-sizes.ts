@@ -1,6 +1,5 @@
 import type CodeBlockWriter from "code-block-writer";
-import type { Family, Plain } from "../../model/model.ts";
-import { pascalCase } from "../../model/naming.ts";
+import type { Family, Plain, VersionModel } from "../../model/model.ts";
 import type { Term, Variable } from "../../plan/encoder-program.ts";
 import type { Size, SizeBody, SizeCase, SizeFunction, SizeTerm } from "../../plan/size-program.ts";
 import { amongText, hasRanges, typeScriptOperators } from "../among-text.ts";
@@ -11,27 +10,27 @@ import { literalText } from "./schema-literals.ts";
 import { codecType } from "./value-type.ts";
 import { writtenField } from "./written-values.ts";
 
-/**
- * An upper bound for the size of the frame of `message` in `version`. An unsupported version still needs space for the
- * header.
- */
-export function sizeMaxText(file: CodecFile, family: Family): string {
-  const { header, entries } = file.sizes;
-  const versions = entries.get(family.name) ?? [];
-  const size = (key: string) => `${header === 0 ? "" : `${header} + `}${printSizer(file, key)}(message)`;
-  if (versions[0] !== undefined && versions.length === 1) return size(versions[0].key);
-  const name = file.nameFor(`sizeMax${pascalCase(family.name)}Frame`, `size of frame ${family.name}`);
-  file.function(name, () => ({
-    parameters: [`message: ${file.type(family.typeName)}`, "version: ProtocolVersion"],
-    returns: "number",
-    body: (writer) =>
-      writer.write("switch (version)").block(() => {
-        for (const { version, key } of versions)
-          writer.writeLine(`case ${version}:`).indent(() => writer.writeLine(`return ${size(key)};`));
-        writer.writeLine("default:").indent(() => writer.writeLine(`return ${header};`));
-      }),
-  }));
-  return `${name}(message, version)`;
+/** How the writer of a family's messages measures the variable `message`, once it knows its type. */
+export interface MessageSizes {
+  /** The statement that must run before any measuring. */
+  readonly reset: string | undefined;
+  /** An upper bound for the size of the frame, as terms of a sum. */
+  termsOf(message: string): readonly string[];
+}
+
+export function messageSizes(file: CodecFile, family: Family, version: VersionModel): MessageSizes {
+  const { header, entries, functions } = file.sizes;
+  const entry = entries.get(family.name)?.find((one) => one.version === version.number);
+  const planned = functions.get(entry?.key ?? "") as SizeFunction & { readonly body: { readonly kind: "union" } };
+  const cases = new Map(planned.body.cases.map((one) => [one.name, one]));
+  const printer = new Printer(file, planned);
+  return {
+    reset: planned.resetsTooDeep ? `${file.isTooDeep()} = false;` : undefined,
+    termsOf(message) {
+      const { into, size } = cases.get(message) as SizeCase;
+      return printer.caseTerms({ into, size: { ...size, constant: header + size.constant } }, "message");
+    },
+  };
 }
 
 /** Prints a function of the plan, and those that it calls. Returns its name. */
@@ -43,7 +42,7 @@ function printSizer(file: CodecFile, key: string): string {
     const declare = (one: Variable, name = one.name) => `${printer.bind(one, name)}: ${codecType(one.shape, file)}`;
     const isUnused = body.kind === "chosen" && [...body.cases, body.otherwise].every((one) => !one?.size.terms.length);
     return {
-      ...(value.name === "message" && { doc: ["An upper bound on the bytes of a message from its tag on."] }),
+      ...(value.name === "message" && { doc: ["An upper bound on the bytes of a message inside another one."] }),
       parameters: [...(body.kind === "chosen" ? [declare(body.selector)] : []), declare(value)],
       inherited: [
         ...outer.map((one) => declare(one, outerName(one.name))),
@@ -73,13 +72,12 @@ class Printer {
   }
 
   print(writer: CodeBlockWriter): unknown {
-    const { value, resetsTooDeep, body } = this.#planned;
-    if (resetsTooDeep) writer.writeLine(`${this.#file.isTooDeep()} = false;`);
+    const { value, body } = this.#planned;
     if (body.kind === "list") return this.#list(writer, body);
     if (body.kind === "chosen") return this.#chosen(writer, body);
     writer.writeLine(`if (!wire.isObject(${value.name})) return 0;`);
     if (body.kind === "record") return returnSum(writer, this.#terms(body.size));
-    const termsOf = (one: SizeCase) => this.#case(one, value.name);
+    const termsOf = (one: SizeCase) => this.caseTerms(one, value.name);
     if (body.unknown) writer.writeLine(`if (wire.isUnknownTag(value)) return ${termsOf(body.unknown).join(" + ")};`);
     return writer.write(`switch (${value.name}.type)`).block(() => {
       for (const one of body.cases)
@@ -97,7 +95,7 @@ class Printer {
       ...(step === null || step.keepsUnknown ? is.map((plain) => JSON.stringify(plain)) : []),
     ];
     const branch = (one: SizeCase | undefined) =>
-      returnSum(writer, one ? this.#case(one, `(value as ${codecType(one.into.shape, this.#file)})`) : ["0"]);
+      returnSum(writer, one ? this.caseTerms(one, `(value as ${codecType(one.into.shape, this.#file)})`) : ["0"]);
     const isRanged = hasRanges(cases);
     // Comparing these with a bound can throw, before the encoder has had the chance to name the wrong field.
     if (isRanged) writer.writeLine(`if (typeof (${tag}) === "symbol" || typeof (${tag}) === "object") return 0;`);
@@ -115,14 +113,14 @@ class Printer {
     const isOther = `${isNullable ? "value === null || " : ""}!wire.${key ? "isRecord" : "isList"}(value)`;
     writer.writeLine(`if (${isOther}) return ${isNullable ? extent : 0};`);
     if (key === undefined) {
-      const [, ...terms] = this.#case({ into: item, size: each }, "item");
+      const [, ...terms] = this.caseTerms({ into: item, size: each }, "item");
       const elements = each.constant === 0 ? [] : [`value.length * ${each.constant}`];
       const fixed = [...(extent === 0 ? [] : [extent]), ...elements].join(" + ") || "0";
       if (terms.length === 0) return writer.writeLine(`return ${fixed};`);
       writer.writeLine(`let size = ${fixed};`).writeLine(`for (const item of value) size += ${terms.join(" + ")};`);
     } else {
       this.bind(key, "key");
-      const terms = this.#case({ into: item, size: each }, `value[key] as ${codecType(item.shape, this.#file)}`);
+      const terms = this.caseTerms({ into: item, size: each }, `value[key] as ${codecType(item.shape, this.#file)}`);
       // Inherited properties are counted too. That keeps the upper bound correct, and leaving them out would take longer.
       // Types with a depth limit are the exception: an inherited property that is nested too deep would stop the measuring,
       // but not the writing.
@@ -132,7 +130,7 @@ class Printer {
     return writer.writeLine("return size;");
   }
 
-  #case({ into, size }: SizeCase, text: string): readonly string[] {
+  caseTerms({ into, size }: SizeCase, text: string): readonly string[] {
     this.bind(into, text);
     return this.#terms(size);
   }
