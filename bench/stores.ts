@@ -41,7 +41,7 @@ async function run(options: Options): Promise<void> {
   }
 
   for (const contest of options.contests) {
-    group = new ProcessGroup(options.nodeFlags);
+    group = new ProcessGroup(options.nodeFlags, options.jobConcurrency);
     await measure(group, contest, options);
     await group.end();
   }

@@ -62,6 +62,9 @@ const BANKS: Readonly<Record<string, (place: Place, accounts: number) => Promise
 
 const QUEUES: Readonly<Record<string, (place: Place, handlers: JobHandlers) => Promise<Queue>>> = {
   hawser: async (...args) => (await hawser()).hawserQueue(...args),
+  "hawser-run": async (...args) => (await import("./app/producer.ts")).appQueue(...args),
+  "pg-boss": async (...args) => (await import("./clients/pg-boss.ts")).pgBossQueue(...args),
+  "graphile-worker": async (...args) => (await import("./clients/graphile-worker.ts")).graphileQueue(...args),
   bullmq: async (...args) => (await import("./clients/bullmq.ts")).bullQueue(...args),
   postgres: async (...args) => (await postgres()).postgresQueue(...args),
 };

@@ -6,6 +6,7 @@ export interface Options {
   readonly contests: readonly Contest[];
   effortOf(shape: NamedShape): Effort;
   readonly nodeFlags: NodeFlags;
+  readonly jobConcurrency: number | undefined;
   readonly sabotage: boolean;
   /** Whether no option has changed the run, so that it may be recorded. */
   readonly isFull: boolean;
@@ -53,6 +54,7 @@ export function parseOptions(args: string[]): Options | undefined {
       };
     },
     nodeFlags: { server: values["server-flag"] ?? [], client: values["client-flag"] ?? [] },
+    jobConcurrency: count("job-concurrency", values["job-concurrency"]),
     sabotage: values.sabotage ?? false,
     isFull: args.length === 0,
     hasAllCells: !(values.workloads ?? values.stacks ?? values.shapes ?? values.sabotage),
@@ -88,6 +90,7 @@ const OPTIONS = {
   "turn-ms": { type: "string" },
   "warm-up-calls": { type: "string" },
   "key-ms": { type: "string" },
+  "job-concurrency": { type: "string" },
   "server-flag": { type: "string", multiple: true },
   "client-flag": { type: "string", multiple: true },
   quick: { type: "boolean" },
@@ -106,6 +109,7 @@ export const usage: string = `npm run bench -- stores [OPTIONS]    compares haws
   --turn-ms N          the length of a turn
   --warm-up-calls N    the calls of each stack before its turns in each shape
   --key-ms N           how long the stores keep a key in the open loop. Longer keys make a larger state
+  --job-concurrency N  the jobConcurrency of the stack hawser-run, in place of its default
   --server-flag=FLAG   a flag for the Node of hawser and Fastify, such as --cpu-prof; may be repeated
   --client-flag=FLAG   the same for all clients
   --quick              one short turn each, which only shows that everything works

@@ -3,7 +3,7 @@ import type { Shape } from "./task.ts";
 
 export type WorkloadName =
   "service" | "http" | "zipf-0" | "zipf-1.5" | "transfers" | "cluster" | "open" | "jobs" | "features" | "backup";
-export type ServerName = BankName | "service" | "cluster" | RivalName;
+export type ServerName = BankName | "service" | "app" | "cluster" | RivalName;
 type BankName = "bank" | "metered" | "claims" | "hooks" | "backup";
 type RivalName = "valkey" | "postgres" | "sqlite" | "fastify-valkey" | "fastify-postgres";
 
@@ -110,7 +110,14 @@ export const workloads: Readonly<Record<WorkloadName, Workload>> = {
   jobs: {
     title: "Jobs",
     shapes: [IN_FLIGHT],
-    stacks: [HAWSER, { name: "bullmq", title: "BullMQ on Valkey", server: "valkey" }, POSTGRES],
+    stacks: [
+      HAWSER,
+      { name: "hawser-run", title: "hawser by `run`, with its defaults", server: "app" },
+      { name: "bullmq", title: "BullMQ on Valkey", server: "valkey" },
+      { name: "pg-boss", title: "pg-boss", server: "postgres" },
+      { name: "graphile-worker", title: "Graphile Worker", server: "postgres" },
+      POSTGRES,
+    ],
   },
   features: {
     title: "Transfers with features",

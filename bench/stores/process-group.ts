@@ -24,13 +24,15 @@ export class ProcessGroup {
   readonly #directory = mkdtempSync(join(tmpdir(), "hawser-stores-"));
   readonly #keepDirectory = removeWithThisProcess(this.#directory);
   readonly #flags: NodeFlags;
+  readonly #jobConcurrency: number | undefined;
   readonly #clients: ClientProcess[] = [];
   readonly #stops: (() => Promise<unknown>)[] = [];
   readonly #starts: Promise<unknown>[] = [];
   #ending: Promise<void> | undefined;
 
-  constructor(flags: NodeFlags) {
+  constructor(flags: NodeFlags, jobConcurrency: number | undefined) {
     this.#flags = flags;
+    this.#jobConcurrency = jobConcurrency;
     // PostgreSQL may run as another user.
     chmodSync(this.#directory, 0o711);
   }
@@ -65,6 +67,7 @@ export class ProcessGroup {
       directory,
       shortKeyMs,
       nodeFlags: this.#flags.server,
+      jobConcurrency: this.#jobConcurrency,
       defer: (stop) => this.#stops.push(stop),
     });
     this.#starts.push(started);

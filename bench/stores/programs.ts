@@ -39,7 +39,10 @@ const VERSIONS: Partial<Record<ServerName, () => Record<string, string>>> = {
   "fastify-postgres": () => ({ ...VERSIONS.postgres?.(), ...libraries("fastify", "undici") }),
   cluster: () => ({ etcd: versionOf(findEtcd()) }),
   valkey: () => ({ Valkey: versionOf(findProgram("valkey")), ...libraries("ioredis", "bullmq") }),
-  postgres: () => ({ PostgreSQL: versionOf(findProgram("postgres")), ...libraries("postgres") }),
+  postgres: () => ({
+    PostgreSQL: versionOf(findProgram("postgres")),
+    ...libraries("postgres", "pg-boss", "graphile-worker"),
+  }),
   sqlite: () => ({ SQLite: compiledSqlite(), ...libraries("better-sqlite3") }),
 };
 

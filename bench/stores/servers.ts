@@ -31,12 +31,15 @@ export interface Site {
   readonly shortKeyMs: number | undefined;
   /** More flags for the Node of the servers. */
   readonly nodeFlags: readonly string[];
+  /** Replaces the default of `run`. */
+  readonly jobConcurrency?: number | undefined;
   /** Takes the function that stops a process. */
   defer(stop: () => Promise<unknown>): void;
 }
 
 export const servers: Readonly<Record<ServerName, (site: Site) => Promise<RunningServer>>> = {
-  service,
+  service: (site) => hawserByRun(site, "service/hawser.child.ts"),
+  app: (site) => hawserByRun(site, "app/server.child.ts", [String(site.jobConcurrency ?? "")]),
   bank: (site) => hawserOnLmdb(site, "tables"),
   metered: (site) => hawserWithMetrics(site),
   backup: hawserWithBackup,
@@ -50,7 +53,7 @@ export const servers: Readonly<Record<ServerName, (site: Site) => Promise<Runnin
   sqlite: async ({ directory }) => ({ place: { ports: [], directory }, pids: [] }),
 };
 
-async function service(site: Site): Promise<RunningServer> {
+async function hawserByRun(site: Site, script: string, args: readonly string[] = []): Promise<RunningServer> {
   const { directory } = site;
   const ports = await unusedPorts(1);
   const settings = {
@@ -59,7 +62,7 @@ async function service(site: Site): Promise<RunningServer> {
     "admin-address": `http://${HOST}:0`,
     "http-address": `http://${HOST}:${ports[0]}`,
   };
-  const pid = await startNode(site, "service/hawser.child.ts", flagsOf(settings), "hawser is ready");
+  const pid = await startNode(site, script, [...args, ...flagsOf(settings)], "hawser is ready");
   return { place: { ports, directory }, pids: [pid] };
 }
 

@@ -1,4 +1,5 @@
 import { type Client, connect } from "hawser/client";
+import { CompletionOrder } from "../completion-order.ts";
 import { clientCodec } from "../hawser/generated/codec.ts";
 import type { Moved, Overdraft } from "../hawser/generated/messages.ts";
 import {
@@ -35,16 +36,10 @@ export async function hawserBank(place: Place, accounts: number, hasKeys: boolea
   };
 }
 
-/**
- * A worker does not tell its program when a report is stored. So the producer watches the number of completed jobs. The only
- * worker reports in the order in which it handles, so this number also says which jobs are completed.
- */
 export async function hawserQueue(place: Place, { handle, completed }: JobHandlers): Promise<Queue> {
   const producer = await connectTo(place);
-  const progress = async () => (await producer.query({ type: "GetProgress" })).completed;
-  const handled: string[] = [];
-  let confirmed = await progress();
-  let enqueued = confirmed;
+  const order = new CompletionOrder(completed);
+  let enqueued = 0;
   await connect({
     members: membersAt(place.ports),
     codec,
@@ -52,23 +47,18 @@ export async function hawserQueue(place: Place, { handle, completed }: JobHandle
     jobs: {
       Job({ key, text }) {
         handle(key, text);
-        handled.push(key);
+        order.handled(key);
         return { type: "Handled" };
       },
     },
   });
-  void (async () => {
-    for await (const answer of producer.watch({ type: "GetProgress" })) {
-      for (const key of handled.splice(0, answer.completed - confirmed)) completed(key);
-      confirmed = answer.completed;
-    }
-  })();
+  void order.follow(producer.watch({ type: "GetProgress" }));
   return {
     enqueue(key, text) {
       enqueued += 1;
       return producer.submit({ type: "Enqueue", key, text }, { idempotencyKey: key });
     },
-    unfinished: async () => enqueued - (await progress()),
+    unfinished: async () => enqueued - (await producer.query({ type: "GetProgress" })).completed,
   };
 }
 

@@ -74,8 +74,8 @@ export async function postgresQueue(place: Place, { handle, completed }: JobHand
 }
 
 /** Opens `max` connections, and makes sure that their commits are flushed. */
-export async function connect({ ports: [port = 0] }: Place, max: number): Promise<Sql> {
-  const sql = postgres({ host: HOST, port, user: "bench", database: "postgres", max });
+export async function connect(place: Place, max: number): Promise<Sql> {
+  const sql = postgres(urlOf(place), { max });
   await Promise.all(
     range(max).map(async () => {
       const [row] = await sql`select current_setting('fsync'), current_setting('synchronous_commit')`.values();
@@ -83,6 +83,10 @@ export async function connect({ ports: [port = 0] }: Place, max: number): Promis
     }),
   );
   return sql;
+}
+
+export function urlOf({ ports }: Place): string {
+  return `postgres://bench@${HOST}:${ports[0]}/postgres`;
 }
 
 /** A transfer changes its rows in the order of their ids, so that no two transfers deadlock. */
