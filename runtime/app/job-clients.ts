@@ -20,30 +20,38 @@ export interface Loan {
 export class JobClients {
   readonly #open: () => AppClient;
   readonly #all = new Set<AppClient>();
-  readonly #lent = new Set<AppClient>();
+  /** The clients that no job has, with the one that was freed last at the end. */
+  readonly #idle: AppClient[] = [];
 
   constructor(open: () => AppClient) {
     this.#open = open;
   }
 
-  /** The loan also ends at `signal`, because a function that hangs would keep its client for ever. */
-  lend(signal: AbortSignal): Loan {
+  /**
+   * The loan also ends at the attempt's signal, because a function that hangs would keep its client for ever. Most jobs never read
+   * their client, so only that asks for the signal.
+   */
+  lend(signalOf: () => AbortSignal): Loan {
     let own: AppClient | undefined;
-    let isOver = signal.aborted;
+    let isOver = false;
     const end = (): void => {
       // Both the signal and the job's end call this. By the second call, the client may be lent to another job.
-      if (!isOver && own !== undefined) this.#lent.delete(own);
+      if (!isOver && own !== undefined) this.#idle.push(own);
       isOver = true;
     };
     const client = (): AppClient => {
       if (own !== undefined && !hasEnded(own)) return own;
-      if (own !== undefined) this.#lent.delete(own);
-      own = this.#idleClient();
+      if (own === undefined && !isOver) {
+        const signal = signalOf();
+        isOver = signal.aborted;
+        signal.addEventListener("abort", end, { once: true });
+      }
+      if (own !== undefined) this.#all.delete(own);
+      own = this.#takeIdle();
       // Nothing would end a loan that began after the attempt, so the client stays free for other jobs.
-      if (!isOver) this.#lent.add(own);
+      if (isOver) this.#idle.push(own);
       return own;
     };
-    signal.addEventListener("abort", end, { once: true });
     return { client, end };
   }
 
@@ -51,11 +59,14 @@ export class JobClients {
     await Promise.all(Array.from(this.#all, (client) => client.$close()));
   }
 
-  #idleClient(): AppClient {
-    for (const client of this.#all) {
-      if (hasEnded(client)) this.#all.delete(client);
+  #takeIdle(): AppClient {
+    for (let index = this.#idle.length - 1; index >= 0; index--) {
+      const client = this.#idle[index] as AppClient;
       // A command that an earlier job has left behind may still wait for its table.
-      else if (!this.#lent.has(client) && client.$client.pendingCallCount === 0) return client;
+      if (!hasEnded(client) && client.$client.pendingCallCount > 0) continue;
+      this.#idle.splice(index, 1);
+      if (!hasEnded(client)) return client;
+      this.#all.delete(client);
     }
     const client = this.#open();
     this.#all.add(client);

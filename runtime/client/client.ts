@@ -200,7 +200,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     const step = (event: ClientEvent): void => this.#step(event);
     this.#serverRequests = new ServerRequests(options, step);
     this.#watches = new Watches(options.codec, step);
-    this.#worker = new Worker(options.handlers, options.codec, options.workMax ?? 0, step);
+    this.#worker = new Worker(options.handlers, options.codec, options.workMax ?? 0, step, () => this.#takeMade());
   }
 
   /**
@@ -494,10 +494,12 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     this.#stepAlone(event);
   }
 
-  /** Tells the session of the calls that were made, before it handles the next event. */
+  /** Tells the session of the calls that were made and the handlers that have ended, before it handles the next event. */
   #takeMade(): void {
     const calls = this.#calls.takeMade();
     if (calls.length > 0) this.#stepAlone({ type: "calls", calls });
+    const outcomes = this.#worker.takeEnded();
+    if (outcomes.length > 0) this.#stepAlone({ type: "outcomes", outcomes });
   }
 
   #deadline(asOf: number): void {

@@ -1,14 +1,16 @@
 import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
-import type { ClientEvent } from "../protocol/client/client-events.ts";
+import type { ClientEvent, WorkEnded } from "../protocol/client/client-events.ts";
 import { checkedExtensionMs, EXTEND, type Extensible, extensionOf } from "../protocol/client/extension-calls.ts";
 import { jobTypeIn } from "../protocol/client/schema-fit.ts";
+import { PassingMap } from "../protocol/collections/passing-map.ts";
+import { RecentMap } from "../protocol/collections/recent-map.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { keysOf } from "../protocol/shared/job-notices.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
 import { count, describe } from "../shell/check-options.ts";
-import { inMicrotask } from "../shell/next-turn.ts";
+import { atEndOfTurn, inMicrotask } from "../shell/next-turn.ts";
 import {
   type AnswerOf,
   type BytesCodec,
@@ -148,17 +150,25 @@ export class Worker {
   readonly #handlers: CheckedHandlers;
   readonly #codec: ClientCodec;
   readonly #step: (event: ClientEvent) => void;
-  readonly #running = new Map<WorkRequest, AbortController>();
-  readonly #workMax: number;
-  /**
-   * The newest results by job, oldest first. They are kept because the leader sends a job again if it cannot read the
-   * version of the result.
-   */
-  readonly #results = new Map<number, { readonly attempt: number; readonly result: Uint8Array }>();
+  readonly #onEnded: () => void;
+  readonly #running = new PassingMap<WorkRequest, AbortController>();
+  /** Handlers that end in the same turn of the event loop go to the session together, so that their reports share frames. */
+  #ended: WorkEnded[] = [];
+  /** The newest results by job. They are kept because the leader sends a job again if it cannot read the version of the result. */
+  readonly #results: RecentMap<number, { readonly attempt: number; readonly result: Uint8Array }>;
   #released: Promise<void> | undefined;
 
-  constructor(handlers: CheckedHandlers, codec: ClientCodec, workMax: number, step: (event: ClientEvent) => void) {
-    this.#workMax = workMax;
+  /** `onEnded` runs at the end of a turn in which handlers have ended, and must call `takeEnded`. */
+  constructor(
+    handlers: CheckedHandlers,
+    codec: ClientCodec,
+    workMax: number,
+    step: (event: ClientEvent) => void,
+    onEnded: () => void,
+  ) {
+    this.#onEnded = onEnded;
+    // This keeps at least twice `workMax` results, because a resent job may arrive after other jobs have taken the free slots.
+    this.#results = new RecentMap(4 * workMax);
     this.#handlers = handlers;
     this.#codec = codec;
     this.#step = step;
@@ -185,10 +195,18 @@ export class Worker {
       : await this.#attempt(request, storeId, abort);
     if (!this.#running.delete(request)) return;
     if (outcome.type === "Done" && this.#codec.work?.answerInVersionOf !== undefined) {
-      this.#keep(request, outcome.result);
+      this.#results.set(request.workId, { attempt: request.attempt, result: outcome.result });
       outcome = { type: "Done", result: this.#answer(request.payload, outcome.result, isAgain) };
     }
-    this.#step({ type: "workEnded", request, outcome });
+    this.#ended.push({ type: "workEnded", request, outcome });
+    if (this.#ended.length === 1) atEndOfTurn(this.#onEnded);
+  }
+
+  /** Takes the outcomes that the session has not been told of, oldest first. */
+  takeEnded(): readonly WorkEnded[] {
+    const ended = this.#ended;
+    if (ended.length > 0) this.#ended = [];
+    return ended;
   }
 
   /** Forgets the results of a session. In the next one, the same numbers may mean other jobs. */
@@ -208,16 +226,6 @@ export class Worker {
     inMicrotask(() => abort?.abort(reason));
   }
 
-  #keep({ workId, attempt }: WorkRequest, result: Uint8Array): void {
-    this.#results.delete(workId);
-    this.#results.set(workId, { attempt, result });
-    // Keeps twice `workMax` results, because a resent job may arrive after other jobs have taken the free slots.
-    for (const oldest of this.#results.keys()) {
-      if (this.#results.size <= 2 * this.#workMax) break;
-      this.#results.delete(oldest);
-    }
-  }
-
   /**
    * Transcodes the result to its job's version, if that version can represent it. Ignorable fields are dropped only if
    * the leader has sent the job again.
@@ -233,7 +241,7 @@ export class Worker {
   }
 
   async #attempt(request: WorkRequest, storeId: string | undefined, abort: AbortController): Promise<WorkOutcome> {
-    const { workId, attempt, capability, payload } = request;
+    const { capability, payload } = request;
     const { work, workResult } = this.#codec;
     let isDecoded = false;
     let isResultInvalid: true | undefined;
@@ -242,17 +250,7 @@ export class Worker {
       const handler = this.#handlers.get(jobType);
       if (handler === undefined) throw new Error(`the worker has no handler for ${jobType}`);
       const bytes = copyOut(payload);
-      const given: WorkAttempt & Extensible = {
-        workId,
-        ...keysOf(request, storeId),
-        attempt,
-        // Node creates the signal when it is first read, which takes longer than the rest of an attempt.
-        get signal() {
-          return abort.signal;
-        },
-        [EXTEND]: (extension) =>
-          new Promise((settle) => this.#step({ type: "extendWork", request, extension, settle })),
-      };
+      const given = this.#attemptFor(request, storeId, abort);
       const job = work === undefined ? bytes : work.decode(bytes);
       // A handler that gets bytes decodes them itself.
       isDecoded = work !== undefined;
@@ -272,7 +270,37 @@ export class Worker {
       };
     }
   }
+
+  #attemptFor(request: WorkRequest, storeId: string | undefined, abort: AbortController): WorkerAttempt {
+    const { workKey, partKeys } = keysOf(request, storeId);
+    const fields: Omit<WorkerAttempt, "signal"> = {
+      workId: request.workId,
+      workKey,
+      attempt: request.attempt,
+      [SIGNAL]: () => abort.signal,
+      [EXTEND]: (extension) => new Promise((settle) => this.#step({ type: "extendWork", request, extension, settle })),
+    };
+    const all = partKeys === undefined ? fields : { ...fields, partKeys };
+    return Object.defineProperty(all, "signal", SIGNAL_GETTER) as WorkerAttempt;
+  }
 }
+
+/** @internal The key of the function that gives an attempt's `signal`. Node takes longer to create one than most attempts take. */
+export const SIGNAL: unique symbol = Symbol("signal");
+
+/** @internal What a handler really gets. */
+export interface WorkerAttempt extends WorkAttempt, Extensible {
+  [SIGNAL]: () => AbortSignal;
+}
+
+/** All attempts share the getter, because V8 turns an object with a getter of its own into a dictionary. */
+const SIGNAL_GETTER = {
+  enumerable: true,
+  configurable: true,
+  get(this: WorkerAttempt): AbortSignal {
+    return this[SIGNAL]();
+  },
+};
 
 /** The message of whatever a handler has thrown, as well-formed text that fits into a report. */
 export function problemOf(error: unknown): string {

@@ -1,5 +1,5 @@
 import { extendAttempt } from "hawser/client";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { newDirectory } from "../support/directories.ts";
 import { until } from "../support/until.ts";
 import { connect } from "./generated/client.ts";
@@ -44,6 +44,31 @@ test("jobs that run together have their own sessions, which later jobs use again
   await client.send({ text: "hangs", timeoutMs: 200 });
   await receiptOf(client, "hangs");
   expect([new Set(sessionIds).size, sessionIds.at(-1)]).toEqual([2, sessionIds.at(-2)]);
+});
+
+test("a job gets a signal only if it reads one, and a late reader finds it fired", async () => {
+  const attempts: { readonly signal: AbortSignal }[] = [];
+  const stage = await start({
+    jobs: {
+      Deliver({ text }, attempt) {
+        attempts.push(attempt);
+        return text === "hangs" && attempt.attempt === 1 ? new Promise(() => {}) : { receipt: "ok" };
+      },
+    },
+  });
+  const client = await stage.connect();
+  await client.send({ text: "first" });
+  await receiptOf(client, "first");
+  using signals = vi.spyOn(AbortController.prototype, "signal", "get");
+  for (let job = 0; job < 20; job++) await client.send({ text: `${job}` });
+  await receiptOf(client, "19");
+  expect(signals.mock.calls.length).toBeLessThan(10);
+
+  attempts.length = 0;
+  await client.send({ text: "hangs", timeoutMs: 100 });
+  await receiptOf(client, "hangs");
+  const [timedOut, done] = attempts.map((attempt) => ({ ...attempt }).signal);
+  expect([timedOut?.reason.code, done?.aborted, done === attempts[1]?.signal]).toEqual(["ERR_TIMEOUT", false, true]);
 });
 
 test("a job that throws is logged and repeated, and one that hangs loses its slot", async () => {

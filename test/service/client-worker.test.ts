@@ -1,9 +1,12 @@
-import { type Client, connect, limits, type WorkAttempt } from "hawser/client";
-import type { WorkOptions } from "hawser/server";
+import { type Client, connect, limits, type Transport, type WorkAttempt } from "hawser/client";
+import { decodeClientMessage } from "hawser/protocol";
+import { startServer, type WorkOptions } from "hawser/server";
+import { memoryEngine } from "hawser/server/memory";
+import { createMemoryTransport } from "hawser/transport/memory";
 import { expect, test } from "vitest";
 import { positionOf } from "../support/ids.ts";
 import { until } from "../support/until.ts";
-import { bytesOf, openWorkshop, textOf } from "./workshop.ts";
+import { bytesOf, openWorkshop, textOf, Workshop } from "./workshop.ts";
 
 /** Adds a job whose time limit is beyond the test's own, unless the options set one. */
 function addWork(client: Client, text: string, options: WorkOptions = {}): Promise<Uint8Array> {
@@ -30,6 +33,44 @@ test("a handler's result reaches the state machine, and a throw fails one attemp
     },
   });
   await expect.poll(() => machine.ends).toEqual(["a done in attempt 3: a 1 true"]);
+});
+
+test("handlers that end in one turn report in one frame, even if their worker closes in that turn", async () => {
+  const memory = createMemoryTransport();
+  const reportsByFrame: number[] = [];
+  const transport: Transport = {
+    ...memory,
+    connect(address, handlers) {
+      const connection = memory.connect(address, handlers);
+      const send = connection.send.bind(connection);
+      connection.send = (frame) => {
+        const { message } = decodeClientMessage(frame);
+        const reports = (message.type === "Batch" ? message.items : [message]).filter(
+          ({ type }) => type === "FinishWork",
+        );
+        if (reports.length > 0) reportsByFrame.push(reports.length);
+        return send(frame);
+      };
+      return connection;
+    },
+  };
+  const machine = new Workshop();
+  const members = { a: "memory://a" };
+  const options = { memberId: "a", address: members.a, engine: memoryEngine(), stateMachine: machine, transport };
+  await using _server = await startServer(options);
+  const { started, work } = heldHandler();
+  await using worker = await connect({ members, transport, jobs: work, jobConcurrency: 30 });
+  for (let job = 0; job < 30; job++) await addWork(worker, `${job}`);
+  await until(() => started.length === 30);
+
+  for (const { finish } of started.splice(0, 20)) finish();
+  await until(() => machine.ends.length === 20);
+  for (const { finish } of started) finish();
+  for (let step = 0; step < 20; step++) await Promise.resolve();
+  await worker.close();
+  await until(() => machine.ends.length === 30);
+  expect(reportsByFrame).toEqual([20, 10]);
+  expect(machine.ends.filter((end) => !end.includes("done in attempt 1"))).toEqual([]);
 });
 
 test.each<[string, () => unknown, string | RegExp]>([

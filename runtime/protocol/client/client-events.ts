@@ -95,6 +95,12 @@ export interface ClientSessionOptions {
   readonly limits?: ClientSessionLimits | undefined;
 }
 
+export interface WorkEnded {
+  readonly type: "workEnded";
+  readonly request: WorkRequest;
+  readonly outcome: WorkOutcome;
+}
+
 /** An event that `ClientSession.step` handles. */
 export type ClientEvent =
   /** The application connects: find the leader, then begin a session or continue the existing one. */
@@ -134,7 +140,9 @@ export type ClientEvent =
   /** The application ends a watch. */
   | { readonly type: "unwatch"; readonly watchId: WatchId }
   /** The handler of a job from `startWork` has ended. */
-  | { readonly type: "workEnded"; readonly request: WorkRequest; readonly outcome: WorkOutcome }
+  | WorkEnded
+  /** Several handlers have ended, in this order. Their reports can share frames. */
+  | { readonly type: "outcomes"; readonly outcomes: readonly WorkEnded[] }
   /** The application wants no more jobs: close the client when the running jobs are reported. */
   | { readonly type: "drain" }
   /** A message from the server has arrived. */

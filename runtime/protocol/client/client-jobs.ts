@@ -1,4 +1,5 @@
 import type { WorkId, WorkOutcome, WorkRequest } from "../../../generated/protocol/messages.ts";
+import { PassingMap, PassingSet } from "../collections/passing-map.ts";
 import { isRequestError, RequestError, type SessionError } from "../shared/errors.ts";
 import { cancelNotice, recallNotice } from "../shared/job-notices.ts";
 import { Call, ownCallId } from "./call.ts";
@@ -42,11 +43,11 @@ export class ClientJobs {
   readonly #calls: ClientCalls;
   readonly #output: ClientOutput;
   readonly #limits: ClientSessionLimits;
-  readonly #jobs = new Map<WorkId, Job>();
-  readonly #waiting = new Set<Job>();
-  readonly #running = new Set<Job>();
+  readonly #jobs = new PassingMap<WorkId, Job>();
+  #waiting = new Set<Job>();
+  readonly #running = new PassingSet<Job>();
   /** Outcomes that wait for a connection, or for capacity to make another call. */
-  readonly #unreported = new Map<Job, WorkOutcome>();
+  readonly #unreported = new PassingMap<Job, WorkOutcome>();
   /** The answers to extensions that the present event has brought: the milliseconds that are left, or an error. */
   readonly #answers: (readonly [Job, number | Error])[] = [];
   /** No attempt times out before this instant. */
@@ -132,18 +133,11 @@ export class ClientJobs {
   /** Starts the jobs and sends the reports for which there is capacity. Call this after each event. */
   proceed(now: number, isConnected: boolean): void {
     if (this.#answers.length > 0) for (const [job, left] of this.#answers.splice(0)) this.#extended(job, left, now);
-    for (const job of this.#waiting) {
-      this.#waiting.delete(job);
-      if (this.#isDraining || this.#running.size >= this.#workMax || job.request.capability === recallNotice) {
-        this.#unreported.set(job, { type: "Returned" });
-      } else {
-        this.#running.add(job);
-        this.#output.add({ type: "startWork", request: job.request, storeId: job.storeId });
-      }
-    }
-    for (const [job, outcome] of this.#unreported) {
-      if (!isConnected || this.#calls.roomBeside(0, 0) === 0) break;
-      this.#report(job, outcome, now);
+    if (this.#waiting.size > 0) this.#startWaiting();
+    if (this.#unreported.size === 0 || !isConnected) return;
+    for (const job of this.#unreported.keys()) {
+      if (this.#calls.roomBeside(0, 0) === 0) break;
+      this.#report(job, this.#unreported.get(job) as WorkOutcome, now);
     }
   }
 
@@ -169,6 +163,19 @@ export class ClientJobs {
   end(error: RequestError | SessionError): void {
     for (const job of this.#running) this.#stop(job, error);
     for (const all of [this.#jobs, this.#waiting, this.#unreported]) all.clear();
+  }
+
+  #startWaiting(): void {
+    const waiting = this.#waiting;
+    this.#waiting = new Set();
+    for (const job of waiting) {
+      if (this.#isDraining || this.#running.size >= this.#workMax || job.request.capability === recallNotice) {
+        this.#unreported.set(job, { type: "Returned" });
+      } else {
+        this.#running.add(job);
+        this.#output.add({ type: "startWork", request: job.request, storeId: job.storeId });
+      }
+    }
   }
 
   #take(job: Job): void {

@@ -51,7 +51,7 @@ export type ObservedEvent =
     };
 
 /** An event that gives one observation. */
-type SingleEvent = Exclude<ClientEvent, { readonly type: "calls" | "ping" | "flowCall" | "unsent" }>;
+type SingleEvent = Exclude<ClientEvent, { readonly type: "calls" | "outcomes" | "ping" | "flowCall" | "unsent" }>;
 
 /**
  * The observations of an event that came at `now` in this `state`, and had these `effects`. An event with several calls gives
@@ -71,8 +71,13 @@ export function observations(
     );
     return [{ atMs: now, state, source: "timer", event, timer: sendsKeepAlive ? "keepAlive" : "timeoutCheck" }];
   }
-  const events = event.type === "calls" ? event.calls : [event];
+  const events = singleEventsOf(event);
   return events.map((each) => ({ atMs: now, state, source: sourceOf(each), event: observed(each) }));
+}
+
+function singleEventsOf(event: SingleEvent | (ClientEvent & { type: "calls" | "outcomes" })): readonly SingleEvent[] {
+  if (event.type === "calls") return event.calls;
+  return event.type === "outcomes" ? event.outcomes : [event];
 }
 
 function sourceOf({ type }: SingleEvent): ClientObservation["source"] {

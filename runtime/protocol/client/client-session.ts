@@ -240,6 +240,9 @@ export class ClientSession {
       case "workEnded":
         this.#work?.ended(event.request, event.outcome);
         return;
+      case "outcomes":
+        for (const each of event.outcomes) this.#handle(each);
+        return;
       case "extendWork":
         this.#submit(this.#work?.extension(event, this.#now) ?? []);
         return;

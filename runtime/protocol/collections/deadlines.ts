@@ -12,7 +12,7 @@
  * Units: instants are monotonic milliseconds.
  */
 export class Deadlines<Key> {
-  readonly #slots = new Map<Key, Slot<Key>>();
+  #slots = new Map<Key, Slot<Key>>();
   /**
    * Slots with the instant at which each must be checked. Each slot has at most one valid entry; other entries are
    * stale.
@@ -93,7 +93,10 @@ export class Deadlines<Key> {
     slot.at = undefined;
     this.#size -= 1;
     if (this.#slots.size <= 2 * this.#size + IDLE_MIN) return;
-    for (const { key, at } of this.#slots.values()) if (at === undefined) this.#slots.delete(key);
+    // A new map, for the reason that `PassingMap` gives.
+    const slots = new Map<Key, Slot<Key>>();
+    for (const slot of this.#slots.values()) if (slot.at !== undefined) slots.set(slot.key, slot);
+    this.#slots = slots;
     this.#compact();
   }
 

@@ -1,4 +1,5 @@
 import { Fifo } from "./fifo.ts";
+import { PassingMap } from "./passing-map.ts";
 import { type HeapRules, sift } from "./sift.ts";
 
 export interface HeapItem<Name> {
@@ -14,7 +15,7 @@ export interface HeapItem<Name> {
 export class NamedHeap<Name, Item extends HeapItem<Name>> {
   protected heap: Item[] = [];
   readonly #rules: HeapRules<Item>;
-  readonly #byName = new Map<Name, Item | undefined>();
+  readonly #byName = new PassingMap<Name, Item | undefined>();
   /**
    * Deleted names that stay in the map for a while. A large `Map` becomes slow when the same key is deleted and set
    * repeatedly, as by a repeating timer, because a search passes every deleted entry.

@@ -8,7 +8,14 @@ import type { Job } from "./jobs/job.ts";
 import type { MachineCalls } from "./machine-calls.ts";
 import { isHook } from "./machine-versions.ts";
 import { hasSystemTables } from "./migrator.ts";
-import type { ApplyContext, SessionEndReason, SessionInfo, StateMachine, WorkContext } from "./state-machine.ts";
+import type {
+  ApplyContext,
+  SessionEndReason,
+  SessionInfo,
+  StateMachine,
+  WorkContext,
+  WorkDoneContext,
+} from "./state-machine.ts";
 import { entryRefusedError, isProgrammingError } from "./state-machine-report.ts";
 import { type ErrorPlace, systemCallsOf } from "./system-calls.ts";
 
@@ -62,7 +69,8 @@ export class MachineEvents {
 
   /** Returns the reason if the state machine refuses the result. */
   workDone(job: Job, result: Uint8Array, session: SessionInfo): string | undefined {
-    const context = Object.assign(withJob(this.#calls.beginEvent(), job), { session });
+    const context = withJob(this.#calls.beginEvent(), job) as Writable<WorkDoneContext>;
+    context.session = session;
     try {
       if (this.#isHidden(context) && isHook(this.#machine.workDone)) throw entryRefusedError(context.index);
       refusePromise(this.#machine.workDone?.(copyOut(job.payload), result, context), "workDone");
@@ -123,7 +131,14 @@ export class MachineEvents {
   }
 }
 
-/** Extends the context, because spreading it into another object takes ten times as long. */
+type Writable<Fields> = { -readonly [Name in keyof Fields]: Fields[Name] };
+
+/** Extends the context field by field, because spreading it or `Object.assign` takes ten times as long. */
 function withJob(context: ApplyContext, { workId, capability, begun, policy }: Job): WorkContext {
-  return Object.assign(context, { workId, capability, attempt: begun, policy });
+  const extended = context as Writable<WorkContext & Pick<Job, "policy">>;
+  extended.workId = workId;
+  extended.capability = capability;
+  extended.attempt = begun;
+  extended.policy = policy;
+  return extended;
 }

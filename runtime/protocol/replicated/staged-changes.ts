@@ -50,19 +50,19 @@ type Change =
  */
 export class StagedChanges {
   readonly #parts: ChangedParts;
-  readonly #changes: Change[] = [];
+  #changes: Change[] = [];
   /** The outbox slots that are reserved for staged sends, and that jobs must not take. */
-  readonly #promised = new Map<Session, number>();
-  readonly #ended = new Set<WorkId>();
+  #promised = new Map<Session, number>();
+  #ended = new Set<WorkId>();
   /** The length of each added job. */
-  readonly #addedBytes = new Map<WorkId, number>();
+  #addedBytes = new Map<WorkId, number>();
   /** The jobs that the call has added or rescheduled, as they will be. */
-  readonly #jobs = new Map<WorkId, Pick<Job, "stage" | "begun">>();
-  readonly #addedByType = new Map<string, JobUsage>();
+  #jobs = new Map<WorkId, Pick<Job, "stage" | "begun">>();
+  #addedByType = new Map<string, JobUsage>();
   #idsTaken = 0;
   #bytesChange = 0;
   /** The time of each timer that the call has named; `undefined` if it is cancelled. */
-  readonly #timers = new Map<string, number | undefined>();
+  #timers = new Map<string, number | undefined>();
   #timerBytesChange = 0;
 
   constructor(parts: ChangedParts) {
@@ -210,13 +210,14 @@ export class StagedChanges {
 
   drop(): void {
     if (this.#changes.length === 0) return;
-    this.#changes.length = 0;
-    if (this.#promised.size > 0) this.#promised.clear();
-    if (this.#ended.size > 0) this.#ended.clear();
-    if (this.#addedBytes.size > 0) this.#addedBytes.clear();
-    if (this.#addedByType.size > 0) this.#addedByType.clear();
-    if (this.#jobs.size > 0) this.#jobs.clear();
-    if (this.#timers.size > 0) this.#timers.clear();
+    this.#changes = [];
+    // New maps, for the reason that `PassingMap` gives.
+    if (this.#promised.size > 0) this.#promised = new Map();
+    if (this.#ended.size > 0) this.#ended = new Set();
+    if (this.#addedBytes.size > 0) this.#addedBytes = new Map();
+    if (this.#addedByType.size > 0) this.#addedByType = new Map();
+    if (this.#jobs.size > 0) this.#jobs = new Map();
+    if (this.#timers.size > 0) this.#timers = new Map();
     this.#idsTaken = 0;
     this.#bytesChange = 0;
     this.#timerBytesChange = 0;

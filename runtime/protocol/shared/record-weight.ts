@@ -4,8 +4,7 @@
  */
 export function recordWeight(record: object): number {
   let bytes = RECORD_BYTES;
-  for (const name in record)
-    if (name !== "type" && name !== "sessionId") bytes += valueBytes(Reflect.get(record, name));
+  for (const name in record) if (name !== "type" && name !== "sessionId") bytes += valueBytes((record as Fields)[name]);
   return bytes;
 }
 
@@ -17,9 +16,12 @@ function valueBytes(value: unknown): number {
   let bytes = 4;
   if (Array.isArray(value))
     for (const item of value) bytes += item instanceof Uint8Array ? 4 + item.length : valueBytes(item);
-  else for (const [name, item] of Object.entries(value)) bytes += valueBytes(name) + valueBytes(item);
+  else for (const name in value) bytes += valueBytes(name) + valueBytes((value as Fields)[name]);
   return bytes;
 }
+
+/** Within `for … in`, V8 reads a field by its index. `Reflect.get` and `Object.entries` take several times as long. */
+type Fields = Readonly<Record<string, unknown>>;
 
 /** Enough for a tag, a session id, and the flags of optional fields. */
 const RECORD_BYTES = 64;

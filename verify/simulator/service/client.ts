@@ -6,6 +6,7 @@ import type {
   ClientEffect,
   ClientEvent,
   ClientSessionOptions,
+  WorkEnded,
 } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
 import { GatewayJobs } from "../../../runtime/protocol/client/gateway-jobs.ts";
@@ -50,6 +51,7 @@ export class ServiceClient extends SessionProcess {
   readonly watchers: Map<number, Watcher> = new Map();
   readonly #open = new Map<Call, OpenCall>();
   readonly #running = new Set<WorkRequest>();
+  readonly #ends = new WeakMap<WorkRequest, { readonly atMs: number; readonly event: WorkEnded }>();
   /** The attempts that a gateway has passed on. */
   readonly #taken = new Set<string>();
   readonly #renews: boolean;
@@ -237,11 +239,23 @@ export class ServiceClient extends SessionProcess {
       return `${this.name} starts job ${workId} beside ${[...this.#running].map((other) => other.workId)}`;
     });
     this.#running.add(request);
+    if (ends)
+      this.#ends.set(request, { atMs: this.world.nowMs + durationMs, event: { type: "workEnded", request, outcome } });
     this.world.started?.(workId, workKey);
     this.after(durationMs, () => {
       if (behaviour === "Kills" && this.#running.has(request)) this.world.kill(this);
-      else if (ends && this.#running.delete(request)) this.step({ type: "workEnded", request, outcome });
+      else if (ends && this.#running.has(request)) this.#endDueHandlers();
     });
+  }
+
+  /** Handlers that end at about the same time reach the session together, as those of one turn of a real worker do. */
+  #endDueHandlers(): void {
+    const outcomes = [...this.#running].flatMap((request) => {
+      const end = this.#ends.get(request);
+      return end !== undefined && end.atMs <= this.world.nowMs + 2 ? [end.event] : [];
+    });
+    for (const { request } of outcomes) this.#running.delete(request);
+    this.step({ type: "outcomes", outcomes });
   }
 
   // ---------------------------------------------------------------- what the core wants

@@ -1,5 +1,6 @@
 import type { SnapshotRecord, WorkStage } from "../../../../generated/log/messages.ts";
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
+import { PassingMap, PassingSet } from "../../collections/passing-map.ts";
 import { askedWorkMax } from "../../shared/negotiation.ts";
 import { copyOfPayload } from "../application-bytes.ts";
 import type { CurrentEntry } from "../current-entry.ts";
@@ -67,7 +68,7 @@ export class JobQueue {
   /** The job types whose attempts do not begin. The set is replaced and never changed, so the leader notices a change. */
   paused: ReadonlySet<string> = new Set();
   readonly #parts: QueueParts;
-  readonly #pending = new Map<WorkId, Job>();
+  readonly #pending = new PassingMap<WorkId, Job>();
   #pendingBytes = 0;
   /** The ends of delays, and of the attempts that the leader does not end. */
   readonly #deadlines = new Schedule<WorkId>();
@@ -79,7 +80,7 @@ export class JobQueue {
   /** The last id from before the service's last start. */
   #startedAfter: WorkId = 0;
   /** The running jobs that the leader has given to each session. */
-  readonly #given = new Map<SessionId, Set<Job>>();
+  readonly #given = new Map<SessionId, PassingSet<Job>>();
   /** The leader-scheduled jobs that the current entry has added without a delay, or whose delay it has ended. */
   #released: Job[] = [];
 
@@ -162,7 +163,7 @@ export class JobQueue {
   }
 
   /** The running jobs that the leader has given to a session. */
-  givenTo(sessionId: SessionId): ReadonlySet<Job> | undefined {
+  givenTo(sessionId: SessionId): (Iterable<Job> & { readonly size: number }) | undefined {
     return this.#given.get(sessionId);
   }
 
@@ -499,7 +500,8 @@ export class JobQueue {
     job.until = atUnixMs;
     if (atUnixMs === undefined || isGiven) this.#deadlines.delete(workId);
     else this.#deadlines.set({ name: workId, atUnixMs, position: 0 });
-    if (isGiven && holder !== undefined) this.#given.set(holder, (this.#given.get(holder) ?? new Set<Job>()).add(job));
+    if (isGiven && holder !== undefined)
+      this.#given.set(holder, (this.#given.get(holder) ?? new PassingSet<Job>()).add(job));
   }
 
   #addBytes({ capability }: Job, change: number): void {

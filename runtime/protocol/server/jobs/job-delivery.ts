@@ -109,8 +109,8 @@ export class JobDelivery {
       const { key, parts } = getsKeys ? keyPrefixes.keysOf(workId, content) : content;
       line.stepBytes += payload.length + keyBytes({ key, parts });
       this.#used.add(line);
-      const request = { type: "WorkRequest", workId, attempt, capability, logIndex, payload, timeout } as const;
-      output.send(connection, (key ?? parts) === undefined ? request : { ...request, key, parts });
+      const type = "WorkRequest";
+      output.send(connection, { type, workId, attempt, capability, logIndex, payload, timeout, key, parts });
     }
   }
 }

@@ -64,6 +64,8 @@ export class JobTranscoder {
    * timeouts.
    */
   readonly #tried = new WeakMap<Uint8Array, boolean[]>();
+  /** The versions that each session names. Its capabilities never change, and each job asks for them several times. */
+  readonly #named = new WeakMap<object, readonly number[] | undefined>();
   /** What each gateway has said about its polls, by job type. */
   readonly #polls = new Map<SessionId, Map<string, PollVersions>>();
 
@@ -269,7 +271,10 @@ export class JobTranscoder {
   }
 
   #namedBy(sessionId: SessionId): readonly number[] | undefined {
-    return askedWorkVersions(this.#replicated.sessions.get(sessionId)?.capabilities ?? {});
+    const session = this.#replicated.sessions.get(sessionId);
+    if (session === undefined) return undefined;
+    if (!this.#named.has(session)) this.#named.set(session, askedWorkVersions(session.capabilities));
+    return this.#named.get(session);
   }
 
   #learnedOf(sessionId: SessionId): Map<number, "reads" | Set<WorkId>> {

@@ -1,5 +1,6 @@
 import type { RequestId, SessionId, WorkId } from "../../../../generated/protocol/messages.ts";
 import { Deadlines } from "../../collections/deadlines.ts";
+import { PassingMap } from "../../collections/passing-map.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
 import type { ServerEndpointLimits } from "../limits.ts";
 import type { LiveSession } from "../live-session.ts";
@@ -100,7 +101,7 @@ function isProposed({ session, requestId }: LeaseRequest): boolean {
  * leader that is always late would never end the attempt.
  */
 export class Leases {
-  readonly #all = new Map<WorkId, Lease>();
+  readonly #all = new PassingMap<WorkId, Lease>();
   readonly #limits: ServerEndpointLimits;
   readonly #ends = new Deadlines<WorkId>();
   /** The attempts that each gateway has not confirmed yet. */

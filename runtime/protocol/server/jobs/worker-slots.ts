@@ -1,4 +1,5 @@
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
+import { PassingSet } from "../../collections/passing-map.ts";
 import type { Job } from "../../replicated/jobs/job.ts";
 import { isolationOf } from "../../replicated/jobs/job-isolation.ts";
 import type { Worker } from "../../replicated/jobs/workers.ts";
@@ -21,7 +22,7 @@ export class WorkerSlots implements SlotGroup {
   /** How many jobs the worker takes at once, or how many more the gateway wants. */
   limit: number;
   /** The jobs that the worker has, including cancelled ones whose handlers may still run. */
-  readonly jobs: Set<Job> = new Set();
+  readonly jobs: PassingSet<Job> = new PassingSet();
   /** A worker that has let an attempt time out, or has returned a job, gets no jobs until it is heard from again. */
   isSilent = false;
   readonly #replicated: ReplicatedState;

@@ -1,4 +1,5 @@
 import type { ClientRequest, Query, RequestId, Watch } from "../../../../generated/protocol/messages.ts";
+import { PassingMap } from "../../collections/passing-map.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import { userOf } from "../../replicated/session.ts";
 import { callerParts } from "../../shared/caller-context.ts";
@@ -87,7 +88,7 @@ export class RequestQuotas {
     const shortage = this.#lacksKey(session, command, held) ?? this.#charge(session, command, account, now);
     if (shortage !== undefined || (account === undefined && keyOwner === undefined)) return shortage;
     this.#count(held, 1);
-    session.held ??= new Map();
+    session.held ??= new PassingMap();
     session.held.set(requestId, held);
     return undefined;
   }
