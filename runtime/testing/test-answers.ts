@@ -16,12 +16,7 @@ export interface Answer {
 
 /** Finds the answer to a request among the effects of its entry. There is none if the session had ended. */
 export function answerTo(effects: readonly StateEffect[], sessionId: string, requestId: number): Answer | undefined {
-  // Each request of a test has a record of its own, so no effect answers two of them.
-  const position = effects.findIndex((effect) => {
-    if (effect.type === "respond") return effect.sessionId === sessionId && effect.firstRequestId === requestId;
-    const isError = effect.type === "refused" || effect.type === "evicted";
-    return isError && effect.sessionId === sessionId && effect.requestId === requestId;
-  });
+  const position = positionsIn(effects).get(`${sessionId} ${requestId}`) ?? -1;
   const [report, effect, next] = [effects[position - 1], effects[position], effects[position + 1]];
   if (effect?.type === "respond") {
     return { result: effect.results[0], assigned: next?.type === "assigned" ? next.attempt : undefined };
@@ -41,3 +36,19 @@ export function refusedBy(what: "command" | "query", cause: unknown): RequestErr
   const reason = invalidRequest(isCut ? { ...refusal, detail: refusalOf(cause) } : refusal);
   return Object.assign(refusedError(what, reason), { cause });
 }
+
+/** The positions of the answers, by session and request. They are stored, because each request of a large entry needs them. */
+function positionsIn(effects: readonly StateEffect[]): ReadonlyMap<string, number> {
+  return answerPositions.getOrInsertComputed(effects, () => {
+    const positions = new Map<string, number>();
+    for (const [position, effect] of effects.entries()) {
+      // Each request of a test has a record of its own, so no effect answers two of them.
+      if (effect.type === "respond") positions.getOrInsert(`${effect.sessionId} ${effect.firstRequestId}`, position);
+      else if (effect.type === "refused" || effect.type === "evicted")
+        positions.getOrInsert(`${effect.sessionId} ${effect.requestId}`, position);
+    }
+    return positions;
+  });
+}
+
+const answerPositions = new WeakMap<readonly StateEffect[], ReadonlyMap<string, number>>();

@@ -17,6 +17,7 @@ import type { AdminCommand, AdminCommandDone } from "../protocol/replicated/syst
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { viewOf } from "../server/snapshots/snapshot.ts";
 import { describe } from "../shell/check-options.ts";
+import { inNextTurn, type Turn } from "../shell/next-turn.ts";
 import { ownZones } from "../shell/zone-rules.ts";
 import { StateMachineFault } from "./fault.ts";
 import { withoutRandomness } from "./randomness-traps.ts";
@@ -28,7 +29,9 @@ import type { Twin } from "./twin.ts";
 /** What a session of the test needs to hear of. */
 interface Listener {
   readonly sessionId: SessionId;
-  /** Called after each entry, with the payloads of the session's new server requests. */
+  /** Whether it needs to hear of every entry, and not only of those with server requests for it. */
+  readonly followsEntries: boolean;
+  /** Called after an entry, with the payloads of the session's new server requests. */
   entryApplied(serverRequests: readonly Uint8Array[]): void;
 }
 
@@ -38,8 +41,11 @@ export class TestLog {
   readonly core: MemberCore;
   nowUnixMs: number;
   readonly #listeners = new Map<SessionId, Listener>();
+  /** The sessions that follow entries or have unacknowledged server requests. An entry costs nothing for the others. */
+  readonly #active = new Set<SessionId>();
   readonly #requests: { readonly requestId: number; readonly request: MemberRequest }[] = [];
   #twin: Twin | undefined;
+  #verification: Turn | undefined;
   /** Begins with the first entry that the test writes. */
   #jobs: TestJobs | undefined;
   /** The effects of the entries of the present step. */
@@ -84,7 +90,13 @@ export class TestLog {
   /** Informs a session that has just begun, now and until it ends. */
   listen(listener: Listener): void {
     this.#listeners.set(listener.sessionId, listener);
-    this.#inform(listener);
+    this.follow(listener);
+    this.#inform(listener.sessionId);
+  }
+
+  /** Informs a session of each entry, for as long as it `followsEntries`. */
+  follow({ sessionId }: Listener): void {
+    this.#active.add(sessionId);
   }
 
   /** Adds records to the next entry, which takes all that come before the test awaits anything. */
@@ -195,11 +207,12 @@ export class TestLog {
   }
 
   query(payload: Uint8Array, session: SessionInfo): Promise<QueryRun> {
-    return this.#step(async () => {
-      const run = this.member.query(payload, session);
-      await this.#twin?.check(payload, session, run);
-      return run;
-    });
+    return this.#step(async () => this.#twin?.query(payload, session) ?? this.member.query(payload, session));
+  }
+
+  /** See `Twin.announce`. */
+  announce(call: unknown): void {
+    this.#twin?.announce(call);
   }
 
   #step<Result>(run: () => Promise<Result>): Promise<Result> {
@@ -208,6 +221,7 @@ export class TestLog {
       if (this.#fault !== undefined) throw this.#fault;
       const value = await run();
       await this.#beginJobs();
+      if (this.#twin?.hasOpenChecks) this.#verifyInNextTurn(this.#twin);
       return value;
     });
     this.#lastStep = result.catch((error: unknown) => {
@@ -216,8 +230,25 @@ export class TestLog {
     return result;
   }
 
+  /**
+   * No call ends a test, so the twin completes its checks whenever the test lets the event loop run, which the steps
+   * themselves never do. No caller waits for that, so an unhandled rejection fails the run.
+   */
+  #verifyInNextTurn(twin: Twin): void {
+    this.#verification ??= inNextTurn(() => {
+      this.#lastStep = this.#lastStep.then(async () => {
+        this.#verification = undefined;
+        if (this.#fault !== undefined || !twin.hasOpenChecks) return;
+        await twin.verify().catch((error: unknown) => {
+          this.#fault = error;
+          void Promise.reject(error);
+        });
+      });
+    });
+  }
+
   async #commit(own: readonly LogRecord[]): Promise<readonly StateEffect[]> {
-    const acknowledgements = [...this.#listeners.keys()].flatMap((sessionId): LogRecord[] => {
+    const acknowledgements = [...this.#active].flatMap((sessionId): LogRecord[] => {
       const requestId = this.member.replicated.sessions.get(sessionId)?.outbox.at(-1)?.requestId;
       return requestId === undefined ? [] : [{ type: "AckServerRequest", sessionId, requestId }];
     });
@@ -301,7 +332,9 @@ export class TestLog {
         () => this.nowUnixMs,
         (error) => this.#isExpected(error),
       );
-    for (const listener of this.#listeners.values()) this.#inform(listener);
+    for (const effect of effects)
+      if (effect.type === "dispatch" || effect.type === "ended") this.#active.add(effect.sessionId);
+    for (const sessionId of this.#active) this.#inform(sessionId);
     return { index };
   }
 
@@ -333,10 +366,16 @@ export class TestLog {
     }
   }
 
-  #inform(listener: Listener): void {
-    const session = this.member.replicated.sessions.get(listener.sessionId);
-    if (session === undefined) this.#listeners.delete(listener.sessionId);
-    else listener.entryApplied(session.outbox.map(({ payload }) => payload));
+  #inform(sessionId: SessionId): void {
+    const session = this.member.replicated.sessions.get(sessionId);
+    const listener = this.#listeners.get(sessionId);
+    if (session === undefined || listener === undefined) {
+      this.#listeners.delete(sessionId);
+      this.#active.delete(sessionId);
+      return;
+    }
+    listener.entryApplied(session.outbox.map(({ payload }) => payload));
+    if (session.outbox.length === 0 && !listener.followsEntries) this.#active.delete(sessionId);
   }
 }
 

@@ -1,28 +1,56 @@
-import { inspect } from "node:util";
+/**
+ * Theory of operation. The twin gets every *step*, which is an entry or a query, and its outcome is compared at once. Whole
+ * states are compared, and the twin restarts from a snapshot, as often as `CheckPlan` says: for a small state at each step.
+ * The steps between two restarts are kept, so that other members can repeat them.
+ *
+ * A service loses no check by that. Its rows are in the digest of each entry, hawser writes its snapshots, and only its
+ * handlers can hide state, so the twin takes those of a new service after each entry. The state of another state machine
+ * shows only in snapshots, so its test must end with `verify`.
+ */
 import type { ClientCodec } from "../client/codec.ts";
+import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
 import type { SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
 import { OPERATOR_SESSION } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { viewOf } from "../server/snapshots/snapshot.ts";
-import { StateMachineFault } from "./fault.ts";
+import { type SnapshotView, viewOf } from "../server/snapshots/snapshot.ts";
+import { replaceProperty } from "../shell/replace-property.ts";
+import { CheckPlan, type PlannedStep } from "./check-plan.ts";
 import { inOtherZone, withImitatedDate } from "./other-locale.ts";
-import { type QueryRun, type Surround, snapshotOf, TestMember, type TestSnapshot, textOf } from "./test-member.ts";
+import { type QueryRun, type Surround, snapshotOf, TestMember, type TestSnapshot } from "./test-member.ts";
+import {
+  DIFFERS,
+  expectSame,
+  expectSameAnswer,
+  expectSameDigest,
+  expectSameFailures,
+  expectSameResults,
+} from "./twin-comparisons.ts";
 
 /**
- * A second member, which restarts from a snapshot after each entry while the first one runs on. Both get every entry and
- * query, and must agree. The methods reject with `StateMachineFault` where they do not.
+ * A second member, which restarts from snapshots while the first one runs on. Both get every entry and query, and must
+ * agree. The methods reject with `StateMachineFault` where they do not.
  */
 export class Twin {
   readonly #first: TestMember;
   readonly #make: () => StateMachine;
   readonly #codec: ClientCodec;
   readonly #usesOtherLocale: boolean;
+  readonly #isService: boolean;
+  readonly #plan: CheckPlan;
   /** A member that falls behind, and so gets snapshots while it has an older state. */
   readonly #straggler: TestMember;
   #twin: TestMember;
+  /** The state at the last restart, and the steps since. */
   #snapshot: TestSnapshot | undefined;
-  /** Whether the last call of the twin has used a subclass of `Date`. */
+  #steps: Step[] = [];
+  /** The last state that has passed all checks, and the number of those steps that it includes. */
+  #verified: { readonly snapshot: TestSnapshot; readonly stepCount: number } | undefined;
+  /** A view of that state, which stays open while entries are applied. */
+  #view: SnapshotView | undefined;
+  /** The types of the commands or the query of the next step. */
+  readonly #callTypes = new Set<unknown>();
+  /** Whether the twin has used a subclass of `Date` in these steps. */
   #hasMetSubclass = false;
 
   constructor(first: TestMember, make: () => StateMachine, codec: ClientCodec, isAbroad: boolean) {
@@ -30,116 +58,194 @@ export class Twin {
     this.#make = make;
     this.#codec = codec;
     this.#usesOtherLocale = isAbroad;
+    this.#isService = isPlainService(first.stateMachine);
+    this.#plan = new CheckPlan(this.#isService);
     this.#twin = this.#newMember();
     this.#straggler = this.#newMember();
+  }
+
+  /** Whether `verify` could find a bug in the application's code. */
+  get hasOpenChecks(): boolean {
+    return !this.#isService && this.#steps.length > (this.#verified?.stepCount ?? 0);
+  }
+
+  /** Takes a command or query of the next step, as the test has given it. Raw bytes usually begin with their type. */
+  announce(call: unknown): void {
+    this.#callTypes.add(ArrayBuffer.isView(call) ? Reflect.get(call, 0) : Object(call).type);
   }
 
   /** Applies an entry on both members, and returns the effects of `applyFirst`. Each gets bytes of its own from `read`. */
   async apply(read: () => AppliedEntry, applyFirst: TestMember["apply"]): Promise<readonly StateEffect[]> {
     const first = this.#first;
-    const before = this.#snapshot;
     const entry = read();
     const hasDeadline = (first.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) <= entry.proposedAt;
-    const view = before !== undefined && first.stateMachine.snapshotView !== undefined ? viewOf(first) : undefined;
+    const changesRules = entry.service?.some(({ type }) => type !== "Wake") ?? false;
+    const kind = [hasDeadline, ...new Set(entry.records.map(({ type }) => type))].join();
+    const isStrict = await this.#prepare({ kind, isTick: entry.records.length === 0, changesRules });
+    if (this.#verified !== undefined && first.stateMachine.snapshotView !== undefined) this.#view ??= viewOf(first);
     const effects = applyFirst(entry);
-    const after = await snapshotOf(viewOf(first));
-    await this.#compare(
-      (twin) => twin.apply(read()),
-      async (twins, twin) => {
-        this.#compareOutcomes(effects, twins, twin);
-        expectSame(after, await snapshotOf(viewOf(twin)), `a restarted member reaches another state: ${DIFFERS}`);
-      },
-    );
-    if (view !== undefined) expectSame(before, await snapshotOf(view), VIEW_CHANGED);
+    // This comes before the twin's turn, which would hide a state that both members share.
+    const after = isStrict ? await snapshotOf(viewOf(first)) : undefined;
+    const run = (member: TestMember) => member.apply(read());
+    const isTwinRight = await this.#compare(run, async (twins, twin) => {
+      expectSameResults(this.#codec, effects, twins);
+      expectSameDigest(first, twin);
+      expectSameFailures(effects, twins);
+      if (after !== undefined) await expectState(after, twin, OTHER_STATE);
+    });
     const isOrder = entry.records.some(({ sessionId }) => sessionId === OPERATOR_SESSION);
-    if (!hasDeadline && !isOrder && entry.service === undefined && effects.every(isRefusal))
-      expectSame(before, after, REFUSAL_CHANGED);
-    await this.restart(after);
+    const isRefused = !hasDeadline && !isOrder && entry.service === undefined && effects.every(isRefusal);
+    this.#steps.push({ type: isRefused ? "refusal" : "change", run });
+    if (after !== undefined) await this.#restartAfterSteps(after);
+    else if (!isTwinRight || this.#plan.isRestartDue) await this.#restartAfterSteps(await this.#commonState());
+    else this.#renewHandlers(this.#twin);
     return effects;
+  }
+
+  /** Runs a query on both members, and returns the run of the first one. */
+  async query(payload: Uint8Array, session: SessionInfo): Promise<QueryRun> {
+    const isStrict = await this.#prepare({ kind: "query", isTick: false, changesRules: false });
+    const run = (member: TestMember) => member.query(payload, session);
+    const own = run(this.#first);
+    await this.#compare(run, (twins) => expectSameAnswer(this.#codec, own, twins));
+    if (isStrict) {
+      await expectState(this.#snapshot, this.#first, CHANGED_BY.query);
+      return own;
+    }
+    this.#steps.push({ type: "query", run });
+    if (this.#plan.isRestartDue) await this.#restartAfterSteps(await this.#commonState());
+    return own;
   }
 
   /** Restores the other members from a snapshot of the first one. */
   async restart(snapshot: TestSnapshot): Promise<void> {
+    this.#twin = await this.#restoredTwin(snapshot);
     this.#snapshot = snapshot;
-    this.#twin = this.#newMember();
-    await this.#twin.restore(snapshot);
-    expectSame(
-      snapshot,
-      await snapshotOf(viewOf(this.#twin)),
-      "restore() does not bring back all that snapshot() has written",
-    );
-    await this.#straggler.restore(snapshot);
-    expectSame(
-      snapshot,
-      await snapshotOf(viewOf(this.#straggler)),
-      "restore() keeps parts of the state that it must replace",
-    );
+    this.#steps = [];
+    this.#verified = { snapshot, stepCount: 0 };
+    this.#plan.restarted(snapshot);
   }
 
-  /** Asks the twin a query that the first member has answered. */
-  async check(payload: Uint8Array, session: SessionInfo, run: QueryRun): Promise<void> {
+  /** Makes the checks of a restart now. The twin runs on, so the later restarts do not depend on this call. */
+  async verify(): Promise<void> {
+    const snapshot = await this.#commonState();
+    await this.#checkSteps(snapshot);
+    await this.#restoredTwin(snapshot);
+    this.#verified = { snapshot, stepCount: this.#steps.length };
+  }
+
+  /** Returns whether the next step is strict. It then is the only one since a restart. */
+  async #prepare(step: PlannedStep): Promise<boolean> {
+    const kind = [step.kind, ...this.#callTypes].join();
+    this.#callTypes.clear();
+    // `#checkSteps` could not leave out the refused commands of a frozen state machine.
+    const isStrict = this.#plan.isStrict({ ...step, kind }) || !Object.isExtensible(this.#first.stateMachine);
+    if (isStrict && this.#steps.length > 0) await this.#restartAfterSteps(await this.#commonState());
+    if (this.#steps.length === 0) this.#hasMetSubclass = false;
+    return isStrict;
+  }
+
+  /** The snapshot of the first member, which the twin must have too. */
+  async #commonState(): Promise<TestSnapshot> {
+    const snapshot = await snapshotOf(viewOf(this.#first));
     await this.#compare(
-      (twin) => twin.query(payload, session),
-      (twins) => this.#compareAnswers([run, twins]),
+      () => {},
+      (_, twin) => expectState(snapshot, twin, this.#located(OTHER_STATE)),
     );
-    expectSame(
-      this.#snapshot,
-      await snapshotOf(viewOf(this.#first)),
-      "the state has changed in a query, or outside the log",
-    );
+    return snapshot;
+  }
+
+  async #restartAfterSteps(snapshot: TestSnapshot): Promise<void> {
+    await this.#checkSteps(snapshot);
+    await this.restart(snapshot);
+  }
+
+  /** Checks that the steps which have led to this state have left alone what they must not change. */
+  async #checkSteps(after: TestSnapshot): Promise<void> {
+    for (const type of ["query", "refusal"] as const) {
+      const count = this.#steps.filter((step) => step.type === type).length;
+      const problem = this.#located(CHANGED_BY[type]);
+      if (count === this.#steps.length) expectSame(this.#snapshot, after, problem);
+      else if (count > 0 && !this.#isService) expectSame(await this.#stateWithout(type), after, problem);
+    }
+    const view = this.#view;
+    this.#view = undefined;
+    if (view !== undefined) expectSame(this.#verified?.snapshot, await snapshotOf(view), this.#located(VIEW_CHANGED));
+  }
+
+  /** The state that the steps give if the state machine does not see those of one type. */
+  async #stateWithout(omitted: keyof typeof CHANGED_BY): Promise<TestSnapshot> {
+    const member = this.#newMember(0, (call) => call());
+    if (this.#snapshot !== undefined) await member.restore(this.#snapshot);
+    for (const { type, run } of this.#steps) {
+      if (type !== omitted) run(member);
+      else if (type === "refusal") {
+        // The member needs the entry itself, because a refused command uses up its request id.
+        const putBack = replaceProperty(member.stateMachine, "apply", { value: refuse });
+        run(member);
+        putBack();
+      }
+    }
+    return snapshotOf(viewOf(member));
+  }
+
+  async #restoredTwin(snapshot: TestSnapshot): Promise<TestMember> {
+    const twin = this.#newMember();
+    await twin.restore(snapshot);
+    await expectState(snapshot, twin, "restore() does not bring back all that snapshot() has written");
+    await this.#straggler.restore(snapshot);
+    await expectState(snapshot, this.#straggler, "restore() keeps parts of the state that it must replace");
+    return twin;
+  }
+
+  /** Makes a service forget the variables of its handlers, as a restart would. */
+  #renewHandlers({ stateMachine }: TestMember): void {
+    if (this.#isService) migratorOf(stateMachine)?.takeHandlersOf(this.#make());
   }
 
   /**
    * The twin's imitation of `Date` may itself cause a difference: by a subclass, or for code that has stored the constructor.
    * The latter also differs with the first member's zone and clock. In both cases a member with Node's own `Date` decides.
+   * Returns `false` if that member has overruled the twin.
    */
   async #compare<Result>(
     run: (twin: TestMember) => Result,
     expectAgreement: (result: Result, twin: TestMember) => void | Promise<void>,
-  ): Promise<void> {
+  ): Promise<boolean> {
     const agrees = async (skewMs: number, surround: Surround) => {
       try {
-        const member = this.#newMember(skewMs, surround);
-        if (this.#snapshot !== undefined) await member.restore(this.#snapshot);
+        const member = await this.#afterSteps(this.#newMember(skewMs, surround));
         await expectAgreement(run(member), member);
         return true;
       } catch {
         return false;
       }
     };
-    this.#hasMetSubclass = false;
     const result = run(this.#twin);
     try {
       await expectAgreement(result, this.#twin);
+      return true;
     } catch (fault) {
       const isInDoubt = this.#hasMetSubclass || !(await agrees(0, (call) => withImitatedDate(call, false)));
       if (!isInDoubt || !(await agrees(SKEW_MS, this.#usesOtherLocale ? inOtherZone : (call) => call()))) throw fault;
+      return false;
     }
   }
 
-  #compareAnswers(runs: readonly QueryRun[]): void {
-    const [own, twins] = runs.map(({ answer, error }) => (answer ? textOfBytes(answer) : textOf(error)));
-    if (own === twins) return;
-    const shown = runs.map(({ answer, error }) =>
-      answer ? show(answer, this.#codec.queryResult) : refusal(textOf(error)),
-    );
-    throw new StateMachineFault(`a query gives ${shown[0]}, and on a restarted member ${shown[1]}: ${DIFFERS}`);
+  /** Takes a new member through all that the twin has done since its restart. */
+  async #afterSteps(member: TestMember): Promise<TestMember> {
+    if (this.#snapshot !== undefined) await member.restore(this.#snapshot);
+    for (const { type, run } of this.#steps) {
+      run(member);
+      if (type !== "query") this.#renewHandlers(member);
+    }
+    return member;
   }
 
-  #compareOutcomes(own: readonly StateEffect[], twins: readonly StateEffect[], member: TestMember): void {
-    const [ours, theirs] = [answersOf(own), answersOf(twins)];
-    const key = (answer: Uint8Array | string | undefined) =>
-      typeof answer === "object" ? textOfBytes(answer) : answer;
-    const position = ours.findIndex((answer, at) => key(answer) !== key(theirs[at]));
-    if (position >= 0) {
-      const shown = [ours[position], theirs[position]].map((answer) =>
-        typeof answer === "object" ? show(answer, this.#codec.result) : refusal(answer),
-      );
-      throw new StateMachineFault(`a command gives ${shown[0]}, and on a restarted member ${shown[1]}: ${DIFFERS}`);
-    }
-    const [first, twin] = [this.#first, member].map(({ replicated }) => replicated.service.checks.unchecked.at(-1));
-    if (first?.digest === twin?.digest) return;
-    throw new StateMachineFault(`a restarted member makes other server requests, jobs, timers or rows: ${DIFFERS}`);
+  /** Adds where to look, unless the problem can only come from the last step. */
+  #located(problem: string): string {
+    if (this.#steps.length <= 1) return problem;
+    return `${problem}. The state is large, so the cause is any call after entry ${this.#verified?.snapshot.index}; with a small state that call itself fails`;
   }
 
   readonly #imitating: Surround = (run) =>
@@ -156,11 +262,21 @@ export class Twin {
   }
 }
 
-/** The result or the reason for the refusal of each command. */
-function answersOf(effects: readonly StateEffect[]): readonly (Uint8Array | string)[] {
-  return effects.flatMap<Uint8Array | string>((effect) =>
-    effect.type === "respond" ? effect.results : effect.type === "refused" ? [effect.detail] : [],
-  );
+interface Step {
+  /** Only a `change` may change the state machine. */
+  readonly type: "change" | keyof typeof CHANGED_BY;
+  run(member: TestMember): unknown;
+}
+
+/** Whether `service()` has made it, and no code has wrapped or replaced one of its methods. */
+function isPlainService(machine: StateMachine): boolean {
+  const methods = Object.getPrototypeOf(machine) ?? {};
+  const isMade = migratorOf(machine) !== undefined && migratorOf(methods) === undefined && "apply" in methods;
+  return isMade && !Object.keys(machine).some((name) => name in methods);
+}
+
+async function expectState(expected: TestSnapshot | undefined, member: TestMember, problem: string): Promise<void> {
+  expectSame(expected, await snapshotOf(viewOf(member)), problem);
 }
 
 function isRefusal(effect: StateEffect): boolean {
@@ -168,44 +284,16 @@ function isRefusal(effect: StateEffect): boolean {
   return effect.type === "refused" || effect.type === "requestRefused" || effect.type === "acknowledged";
 }
 
-function expectSame(expected: TestSnapshot | undefined, actual: TestSnapshot, problem: string): void {
-  if (expected === undefined) return;
-  const [one, other] = [expected.state, actual.state];
-  if (one.length === other.length && one.every((chunk, position) => chunk === other[position])) return;
-  const [ones, others] = [new Set(one), new Set(other)];
-  const missing = one.find((chunk) => !others.has(chunk));
-  const extra = other.find((chunk) => !ones.has(chunk));
-  let from = 0;
-  while (missing !== undefined && extra !== undefined && missing[from] === extra[from]) from += 1;
-  const part = (chunk: string | undefined) =>
-    chunk === undefined ? "nothing" : inspect(chunk.slice(Math.max(0, from - 40), from + 40));
-  const detail =
-    (missing ?? extra)
-      ? `${part(extra)} in the place of ${part(missing)}`
-      : `${other.length} chunks, not ${one.length}`;
-  throw new StateMachineFault(`${problem}. After entry ${actual.index} the snapshot has ${detail}`);
-}
-
-function show(bytes: Uint8Array, decoder: ClientCodec["result"]): string {
-  try {
-    return inspect(decoder?.decode(new Uint8Array(bytes)) ?? textOfBytes(bytes), { breakLength: 200, depth: 4 });
-  } catch {
-    return inspect(bytes);
-  }
-}
-
-function refusal(reason: string | undefined): string {
-  return reason === undefined ? "no result" : `the refusal ${JSON.stringify(reason)}`;
-}
-
-function textOfBytes(bytes: Uint8Array): string {
-  return Buffer.from(bytes).toString("latin1");
+function refuse(): never {
+  throw new Error("the command was refused");
 }
 
 /** More than a year, and no whole number of days, hours or seconds. So the skew stays visible however the time is rounded. */
 const SKEW_MS = 400 * 86_400_000 + 3_661_001;
-const DIFFERS =
-  "either the snapshot lacks a part of the state, or the code uses randomness, a clock or a variable outside the state machine, or the time zone or locale of its machine";
+const OTHER_STATE = `a restarted member reaches another state: ${DIFFERS}`;
 const VIEW_CHANGED = "snapshotView() reads the state after it has returned, or a command changes a value in place";
-const REFUSAL_CHANGED =
-  "a command has changed the state and then thrown an error, although its client is told that it was not applied";
+const CHANGED_BY = {
+  query: "the state has changed in a query, or outside the log",
+  refusal:
+    "a command has changed the state and then thrown an error, although its client is told that it was not applied",
+} as const;

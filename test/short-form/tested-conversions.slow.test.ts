@@ -103,3 +103,15 @@ await testService(shop, { version: 2, rows: { totals: [{ id: 1, euros: 2 }] } })
     status: 0,
   });
 });
+
+test("the twin finds a variable of a conversion, although a large state keeps it from restarting", async () => {
+  const { service, clientCodec } = (await shopBuild(2)) as Untyped;
+  function make(): Untyped {
+    let count = 0;
+    return service(shopHandlers(2, { toCents: { ...toCents, up: (euros: number) => euros * 100 + count++ } }));
+  }
+  const totals = Array.from({ length: 5_000 }, (_, at) => ({ id: at + 1, cents: 1 }));
+  const old: Untyped = await testSession(await testService(make, { rows: { totals } }), { codec: clientCodec(1) });
+  await old.submit({ type: "Place", order: { ...order, euros: 1 } });
+  await expect(old.submit({ type: "Place", order: { ...order, id: 2, euros: 1 } })).rejects.toThrow("restarted member");
+});

@@ -172,7 +172,7 @@ test("a tenant with more rows than one call may delete is shut out at once, and 
     cards: Array.from({ length: 17_000 }, (_, at) => ({ id: at + 1, org: at === 0 ? 2 : 1, text: "" })),
     labels: [1, 2].map((org) => ({ org, name: "red" })),
   };
-  const machine: Untyped = await testService(boards, { rows, twin: false } as Untyped);
+  const machine: Untyped = await testService(boards, { rows } as Untyped);
   const owner = await machine.session({ claims: { org: 1, isOwner: true } });
   await owner.submit({ type: "DeleteOrg" });
   await expect(owner.submit({ type: "DeleteOrg" })).rejects.toMatchObject({ code: "ERR_FORBIDDEN" });

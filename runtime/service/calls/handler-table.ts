@@ -98,6 +98,11 @@ export class HandlerTable {
     return stepTraits.get(Object(step.holder()?.[step.name])) ?? {};
   }
 
+  /** The steps of migrations stay, because they are bound to their own service. */
+  takeFunctionsOf({ all }: HandlerTable): void {
+    for (const { number, kind, holder } of all) if (kind !== "migration") (this.all[number] as Handler).holder = holder;
+  }
+
   #addSection(kind: HandlerKind, section: string, names: readonly string[]): ByName {
     const holder = () => this.#given[section];
     return new Map(names.map((name) => [name, this.#add(kind, `${section}.${name}`, name, holder)]));

@@ -69,6 +69,11 @@ export class ConversionFunctions {
     return runner === undefined ? run(input) : runner.convert(name, way, input);
   }
 
+  takeFunctionsOf(other: ConversionFunctions): void {
+    other.log = this.log;
+    Object.assign(this.handlers, other.handlers);
+  }
+
   #handlerOf(path: string, convert: Convert): (input: ConversionInput) => unknown {
     return (input) => {
       const { log } = this;

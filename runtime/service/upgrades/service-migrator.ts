@@ -6,6 +6,7 @@ import {
   type LogClock,
   type LogState,
   type Migrator,
+  migratorOf,
   type StateBuild,
   type StoredMessages,
   type TranscodedResult,
@@ -138,6 +139,13 @@ export class ServiceMigrator implements Migrator {
   watchCalls(watcher: CallWatcher): ReturnType<Migrator["watchCalls"]> {
     this.#code.functions.watchers.push(watcher);
     return this.#code.functions.all;
+  }
+
+  takeHandlersOf(service: StateMachine): void {
+    const { functions, definition } = (migratorOf(service) as ServiceMigrator).#code;
+    this.#code.functions.takeFunctionsOf(functions);
+    if (definition.conversions !== undefined)
+      this.#code.definition.conversions?.takeFunctionsOf(definition.conversions);
   }
 
   supervise(supervisor: CallSupervisor): Supervision {
