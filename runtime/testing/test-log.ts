@@ -11,6 +11,7 @@ import { hasLeaderScheduling } from "../protocol/replicated/format-features.ts";
 import { newestLogFormat } from "../protocol/replicated/log-formats.ts";
 import { migratorOf, REWRITE_TIMER, type VersionChange } from "../protocol/replicated/migrator.ts";
 import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicated-state.ts";
+import type { PendingServerRequest } from "../protocol/replicated/session.ts";
 import type { RunningAttempt } from "../protocol/replicated/state-effect.ts";
 import type { SessionInfo } from "../protocol/replicated/state-machine.ts";
 import type { AdminCommand, AdminCommandDone } from "../protocol/replicated/system-port.ts";
@@ -31,8 +32,8 @@ interface Listener {
   readonly sessionId: SessionId;
   /** Whether it needs to hear of every entry, and not only of those with server requests for it. */
   readonly followsEntries: boolean;
-  /** Called after an entry, with the payloads of the session's new server requests. */
-  entryApplied(serverRequests: readonly Uint8Array[]): void;
+  /** Called after an entry, with the session's server requests that no entry has acknowledged. */
+  entryApplied(outbox: readonly PendingServerRequest[]): void;
 }
 
 /** The engine and the clock of a test: a shell of `MemberCore` that performs one step of the test after the other. */
@@ -374,7 +375,7 @@ export class TestLog {
       this.#active.delete(sessionId);
       return;
     }
-    listener.entryApplied(session.outbox.map(({ payload }) => payload));
+    listener.entryApplied(session.outbox);
     if (session.outbox.length === 0 && !listener.followsEntries) this.#active.delete(sessionId);
   }
 }

@@ -132,3 +132,12 @@ test("wrong arguments are named", async () => {
   await expect(ann.submit(hold(), { idempotencyKey: "é".repeat(200) })).rejects.toThrow("at most 255 bytes");
   expect(await ann.query(A1)).toBe("free");
 });
+
+test("a server request is listed once, although an upgrade follows it", async () => {
+  const machine = testMachine(() => ({ ...shop(), version: 2, oldestVersion: 1 }), { codec, version: 1 });
+  const session = await machine.session();
+  await session.submit({ type: "Ping" });
+  await machine.upgrade(2);
+  await session.submit({ type: "Ping" });
+  expect(session.serverRequests).toEqual(["pong", "pong"]);
+});
