@@ -30,8 +30,8 @@ function observe(map: PassingMap<number, number> | Map<number, number>, steps: r
   return [seen, [...map.keys()], [...map.values()]];
 }
 
-test("a passing map behaves like a Map, also if it changes during iterations", () => {
-  fc.assert(
+test("a passing map behaves like a Map, also if it changes during iterations", async () => {
+  await fc.assert(
     fc.property(sequences, (steps) => {
       expect(observe(new PassingMap(), steps)).toEqual(observe(new Map(), steps));
     }),
