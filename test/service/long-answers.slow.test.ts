@@ -1,0 +1,27 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { connect } from "hawser/client";
+import { expect, onTestFinished, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
+import { sourceFlags } from "../support/node-flags.ts";
+import { bytesOf } from "./workshop.ts";
+
+async function fullCollectionsWith(flags: readonly string[]): Promise<number> {
+  const program = [join(import.meta.dirname, "long-answers.child.ts"), "--data", newDirectory()];
+  const child = spawn(process.execPath, [...sourceFlags, ...flags, ...program], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const [address] = await once(child.stdout, "data");
+  await using client = await connect({ members: { a: `${address}`.trim() } });
+  await client.query(bytesOf("collections"));
+  for (let round = 0; round < 100; round++)
+    await Promise.all(Array.from({ length: 32 }, () => client.query(bytesOf("long"))));
+  return (await client.query(bytesOf("collections")))[0] as number;
+}
+
+test("long answers do not make a server collect its whole state again and again", async () => {
+  expect(await fullCollectionsWith(["--no-external-memory-accounted-in-global-limit"])).toBeGreaterThan(5);
+  expect(await fullCollectionsWith([])).toBeLessThanOrEqual(2);
+});
