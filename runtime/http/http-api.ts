@@ -57,7 +57,7 @@ export class HttpApi implements AsyncDisposable {
    */
   readonly handle = async (request: IncomingMessage, response: ServerResponse, next?: () => unknown): Promise<void> => {
     if (next !== undefined && !this.#responder.routes.owns(request.url ?? "")) await next();
-    else await sendToNode(await this.#responder.answer(incomingOfNode(request, response)), response);
+    else return sendToNode(await this.#responder.answer(incomingOfNode(request, response)), response);
   };
 
   /** @internal Whether a path belongs to the API. */

@@ -64,14 +64,9 @@ export class Slab implements Target, WrittenFrame {
     return this.#entries;
   }
 
-  open(): this {
-    this.isOpen = true;
-    this.#entries = undefined;
-    return this;
-  }
-
-  /** Finds `size` free bytes, and returns where they begin. */
+  /** Finds `size` free bytes for a new frame, and returns where they begin. */
   reserve(size: number): number {
+    this.#entries = undefined;
     if (size <= this.#size - this.used) return this.used;
     this.#makeRoom(size);
     return this.used;
@@ -113,7 +108,8 @@ export class Slab implements Target, WrittenFrame {
   #makeRoom(size: number): void {
     if (this.#isCallers) {
       // This slab stays open, so the caller's memory gets a new one next time.
-      this.#lender = reserve(size).open();
+      this.#lender = reserve(size);
+      this.#lender.isOpen = true;
       this.#moveTo(this.#lender);
     } else if (size > sharedResultBytesMax) {
       // The shared memory stays in use.
@@ -138,7 +134,8 @@ export class Slab implements Target, WrittenFrame {
 /** Returns the slab for an encoder's result. */
 export function openSlab(): Slab {
   if (shared.isOpen) shared = newSharedSlab();
-  return shared.open();
+  shared.isOpen = true;
+  return shared;
 }
 
 /** Returns the slab for an encoder that writes into the caller's memory. `endIn` refuses a wrong target or offset. */
@@ -146,14 +143,15 @@ export function openSlabIn(target: Uint8Array, offset: number): Slab {
   if (!hasRoom(target, offset, 0)) return openSlab();
   const slab = targetOf(target);
   slab.used = offset;
-  return slab.open();
+  slab.isOpen = true;
+  return slab;
 }
 
 /** Returns a slab with `size` free bytes, for a writer that calls no other code before `take`. */
 export function reserve(size: number): Slab {
-  const slab = openSlab();
+  if (shared.isOpen) shared = newSharedSlab();
+  const slab = shared;
   slab.reserve(size);
-  slab.isOpen = false;
   return slab;
 }
 

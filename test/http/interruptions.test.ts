@@ -24,7 +24,8 @@ import { api } from "./generated/http.ts";
 const failed = (code: RequestError["code"]) => new RequestError(code, "not-applied", code);
 const allowances = {
   requests: { take() {}, giveBack() {} },
-  counted: (_frame: unknown, _caller: unknown, call: () => unknown) => call(),
+  beginCall() {},
+  endCall() {},
 };
 
 /** A link to a leader that accepts everything. */

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from "node:timers/promises";
 import { limits as sessionLimits } from "../../protocol/client/limits.ts";
 import type { Charge } from "../../protocol/server/client-accounts.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
@@ -7,7 +8,7 @@ import { limits } from "../limits.ts";
 import { bodyValuesMax } from "../messages/messages.ts";
 import { overloaded } from "../problem.ts";
 import type { Caller } from "./callers.ts";
-import { CallerRates, Quota, RefusalPace } from "./quotas.ts";
+import { CallerRates, Quota } from "./quotas.ts";
 
 /** The rates and quotas of one API. A request that would exceed one of them throws a `Problem`, and is not charged. */
 export class Allowances {
@@ -16,9 +17,9 @@ export class Allowances {
   readonly bodies: Quota;
   /** The parsed JSON of a batch stays in the heap until all of its items are answered. */
   readonly batchValues: Quota;
-  readonly refusals: RefusalPace = new RefusalPace();
   readonly #route: GatewayRoute;
   readonly #rates: CallerRates;
+  readonly #refusals: CallerRates;
   /** The capacity of the one session that all callers use. */
   readonly #calls: Quota;
   readonly #frames: Quota;
@@ -41,6 +42,7 @@ export class Allowances {
     this.batchValues = new Quota(route, values);
     this.#route = route;
     this.#rates = new CallerRates(route, "httpRequestsPerSecond", "requests", requestsPerSecond);
+    this.#refusals = new CallerRates(route, "httpRefusalsPerSecond", "refusals", limits.httpRefusalsPerSecond);
   }
 
   /** Counts a request against the rates that its caller has on all transports, and against the API's own. */
@@ -60,25 +62,36 @@ export class Allowances {
     this.#rates.count(caller.account, performance.now(), count);
   }
 
+  /**
+   * Resolves when `count` refusals may be sent. A refusal costs nearly as much as an answer, so a caller who retries at once
+   * would keep the member busy. The delay leaves its connections idle between requests.
+   */
+  async paceRefusals({ account }: Caller, count: number): Promise<void> {
+    const now = performance.now();
+    if (this.#refusals.waitMs(account, now) === 0) this.#refusals.count(account, now, count);
+    // Equal pauses would make all of the caller's connections retry at the same moment.
+    else await delay(limits.httpRefusalPauseMs * (0.5 + Math.random()));
+  }
+
   /** Counts bytes that were not known when their request was charged. */
   chargeBytes(caller: Caller, byteLength: number): void {
     this.#chargeOnAllTransports(caller, { bytesPerSecond: byteLength });
   }
 
-  /** Counts a frame against its caller's quota of the session, for as long as `call` takes. */
-  async counted<Result>({ length }: Uint8Array, { account }: Caller, call: () => Promise<Result>): Promise<Result> {
-    // A frame that is too large for any server gets the status 413 from the call, and not the advice to retry.
-    const amount = Math.min(length, sharedLimits.payloadBytesMax);
-    let taken = 0;
+  /** Counts a call against its caller's quota of the session, until `endCall`. */
+  beginCall(frame: Uint8Array, { account }: Caller): void {
     this.#calls.take(account, 1);
     try {
-      this.#frames.take(account, amount);
-      taken = amount;
-      return await call();
-    } finally {
+      this.#frames.take(account, countedBytes(frame));
+    } catch (error) {
       this.#calls.giveBack(account, 1);
-      this.#frames.giveBack(account, taken);
+      throw error;
     }
+  }
+
+  endCall(frame: Uint8Array, { account }: Caller): void {
+    this.#calls.giveBack(account, 1);
+    this.#frames.giveBack(account, countedBytes(frame));
   }
 
   /** Counts at least the values of a batch's body against `batchValues`, and returns that amount. */
@@ -95,6 +108,11 @@ export class Allowances {
     const shortage = this.#route.charge(caller, caller.rates, amounts);
     if (shortage !== undefined) throw overloaded(overloadText(shortage), shortage.retryAfterMs);
   }
+}
+
+/** A frame that is too large for any server gets the status 413 from the call, and not the advice to retry. */
+function countedBytes({ length }: Uint8Array): number {
+  return Math.min(length, sharedLimits.payloadBytesMax);
 }
 
 const COMMA = 0x2c;

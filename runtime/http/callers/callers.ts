@@ -76,7 +76,7 @@ export class Callers {
     this.#options = options;
     this.#route = route;
     this.#derived = options.user && withFixedClaims.has(options.user) ? new DerivedCallers(route) : undefined;
-    this.#wrongTokens = new WrongTokens(route, this.#derived !== undefined);
+    this.#wrongTokens = new WrongTokens(route);
     this.#workers = route.gate.addApi(jobTypes(options.api), options.workers, options.user !== undefined);
     // The server may have had no users until now, and anonymous clients must not stay.
     route.accessReviews.judgeAll();
@@ -102,7 +102,8 @@ export class Callers {
     // The count is read before any wait, so that a review during this admission makes the caller outdated.
     const { reviewCount } = this.#route.accessReviews;
     const isForOneUse = earlier?.user?.recheck === false;
-    const user = isForOneUse ? earlier.user : this.#options.user && (await this.#userOf(visitor));
+    const finding = isForOneUse ? earlier.user : this.#options.user && this.#userOf(visitor);
+    const user = finding instanceof Promise ? await finding : finding;
     if (earlier !== undefined && user?.name !== earlier.user?.name) throw invalidToken();
     request.user = user?.name;
     let { identified, denial } = this.#judged(identityOf(visitor, user?.name), user?.claims, work);
@@ -194,17 +195,21 @@ export class Callers {
     return undecided("the server could not decide about this caller");
   }
 
-  async #userOf(visitor: Visitor): Promise<WebSocketUser> {
-    const anonymous = identityOf(visitor, undefined);
-    const account = accountKey(anonymous);
+  #userOf(visitor: Visitor): WebSocketUser | Promise<WebSocketUser> {
     const now = performance.now();
-    const digest = this.#wrongTokens.check(account, visitor, now);
+    this.#wrongTokens.check(accountKey(identityOf(visitor, undefined)), visitor, now);
     const finding = identify(visitor, this.#options);
-    const found = finding instanceof Promise ? await this.#timeout.limit(finding, now) : finding;
+    if (!(finding instanceof Promise)) return this.#accepted(visitor, finding);
+    return this.#timeout.limit(finding, now).then((found) => this.#accepted(visitor, found));
+  }
+
+  #accepted(visitor: Visitor, found: Awaited<ReturnType<typeof identify>>): WebSocketUser {
     if (found !== undefined && "name" in found) {
-      this.#wrongTokens.valid(visitor.token, digest);
+      // A JWT is noted once a second, because hashing it costs more than the rest of its admission.
+      if (this.#derived?.recentOf(found.claims) === undefined) this.#wrongTokens.valid(visitor);
       return found;
     }
+    const anonymous = identityOf(visitor, undefined);
     const { cause, reason, detail } = found ?? { cause: "undecided", reason: "the token could not be checked in time" };
     this.#route.report({
       type: "connectionRefused",
@@ -213,7 +218,7 @@ export class Callers {
     });
     // A token that could not be checked may be valid, so it does not count as a wrong guess.
     if (cause === "undecided") throw undecided(reason);
-    this.#wrongTokens.wrong(account, digest, performance.now());
+    this.#wrongTokens.wrong(accountKey(anonymous), visitor, performance.now());
     throw visitor.token === "" ? missingToken() : invalidToken(reason);
   }
 

@@ -23,21 +23,23 @@ export class DerivedCallers {
     const { gate, accessReviews } = this.#route;
     // Without claims the gate asks a file or a function, whose answer can change at any time.
     if (typeof claims !== "object" || claims === null) return gate.enter(client, claims);
-    const now = performance.now();
-    const known = this.#byClaims.get(claims);
-    if (known !== undefined && this.#holds(known, client, now)) return known.identified;
+    const known = this.recentOf(claims);
+    const { user, address, origin } = known?.client ?? {};
+    if (known !== undefined && user === client.user && address === client.address && origin === client.origin)
+      return known;
     const identified = gate.enter(client, claims);
     if (identified.denial === undefined)
-      this.#byClaims.set(claims, { identified, derivedAt: now, reviewCount: accessReviews.reviewCount });
+      this.#byClaims.set(claims, { identified, derivedAt: performance.now(), reviewCount: accessReviews.reviewCount });
     return identified;
   }
 
-  #holds({ identified, derivedAt, reviewCount }: Derived, client: ClientIdentity, now: number): boolean {
+  /** What was derived from these claims, if it still counts. */
+  recentOf(claims: unknown): IdentifiedClient | undefined {
     const { gate, accessReviews } = this.#route;
-    const { user, address, origin } = identified.client;
-    const isSameClient = user === client.user && address === client.address && origin === client.origin;
-    const isRecent = now - derivedAt < limits.httpRecheckMs && reviewCount === accessReviews.reviewCount;
-    return isSameClient && isRecent && identified.version === gate.version;
+    const known = this.#byClaims.get(claims as object);
+    if (known === undefined || performance.now() - known.derivedAt >= limits.httpRecheckMs) return undefined;
+    const isCurrent = known.reviewCount === accessReviews.reviewCount && known.identified.version === gate.version;
+    return isCurrent ? known.identified : undefined;
   }
 }
 

@@ -119,7 +119,7 @@ export class Batches {
     const refusedCount = replies.filter(({ status }) => status === 429).length;
     if (refusedCount > 0) {
       for (const [at, name] of names.entries()) if (name && replies[at]?.status !== 429) this.#answered.set(name, true);
-      await allowances.refusals.refused(caller.account, refusedCount, performance.now());
+      await allowances.paceRefusals(caller, refusedCount);
     }
     return replyWithOutcomes(replies.map(outcomeOf));
   }

@@ -33,17 +33,18 @@ export class Commands {
     const { flow, sent, key, messages } = command;
     if (key !== undefined) this.#late.check(key);
     let submitted: Submitted;
+    this.#allowances.beginCall(sent.frame, caller);
     try {
-      submitted = await this.#allowances.counted(sent.frame, caller, () => this.#submit(command, caller));
+      submitted = await this.#submit(command, caller);
     } catch (error) {
       // The cluster knows better than this member which version is active.
       const refusal = isRequestError(error) && sent.format === "json" ? error.refusal : undefined;
       const version = refusal?.kind === "NotInActiveVersion" ? refusal.activeVersion : undefined;
       if (version === undefined) throw messages.explained(error, "command", sent.frame);
       const older = { ...sent, frame: messages.commandUpTo(sent.frame, version) };
-      submitted = await this.#allowances.counted(older.frame, caller, () =>
-        this.#submit({ ...command, sent: older }, caller),
-      );
+      submitted = await this.#submit({ ...command, sent: older }, caller);
+    } finally {
+      this.#allowances.endCall(sent.frame, caller);
     }
     return messages.answer(submitted.result, flow, format, submitted.isRepeated ? REPLAYED : undefined);
   }

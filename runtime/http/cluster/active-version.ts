@@ -42,24 +42,23 @@ export class ActiveVersion {
   /**
    * Answers a request that is encoded for the active version. If the request is refused because the active version has
    * changed, it runs again. `isResult`: this member itself refuses a result that the version cannot hold, whereas it
-   * passes other messages on.
+   * passes other messages on. `answer` must reject, and not throw.
    */
-  async run<Result>(
+  run<Result>(
     caller: Caller,
     answer: (caller: Caller, activeVersion: number) => Promise<Result>,
     isResult = false,
   ): Promise<Result> {
-    const activeVersion = this.known ?? (await this.learn());
-    try {
-      return await answer(caller, activeVersion);
-    } catch (error) {
+    const activeVersion = this.known;
+    if (activeVersion === undefined) return this.learn().then(() => this.run(caller, answer, isResult));
+    return answer(caller, activeVersion).catch(async (error) => {
       const isRefused = isRefusal(error) || (isResult && error instanceof Problem && error.status === 400);
       if (!isRefused || !(await this.#hasChanged(caller, activeVersion))) throw error;
-    }
-    const { denial, caller: text, version } = this.#gate.enter(caller.client, caller.proven);
-    // The next request is refused when it is admitted.
-    if (denial !== undefined) throw versionChanged();
-    return await answer({ ...caller, caller: text, version }, this.known ?? (await this.learn()));
+      const { denial, caller: text, version } = this.#gate.enter(caller.client, caller.proven);
+      // The next request is refused when it is admitted.
+      if (denial !== undefined) throw versionChanged();
+      return answer({ ...caller, caller: text, version }, this.known ?? (await this.learn()));
+    });
   }
 
   /**

@@ -61,7 +61,9 @@ function bodyOf(
     const take = (piece: Buffer): void => {
       try {
         arrived(piece.length);
-        body.collect(piece);
+        // Node's parser of HTTP/1.1 gives each piece memory of its own, so a first piece needs no copy.
+        if (stream === undefined) body.append(new Uint8Array(piece.buffer, piece.byteOffset, piece.length));
+        else body.collect(piece);
       } catch (error) {
         // The stream stays open and discards the rest, so that the caller can read the answer.
         request.off("data", take);

@@ -1,37 +1,29 @@
 import type { ServerResponse } from "node:http";
 import type { ServerHttp2Stream } from "node:http2";
 import { constants } from "node:http2";
-import { type Answered, isComplete, type Outlet, offHeap, pieceBytes, type Reply, type Sending } from "../exchange.ts";
+import { type Answered, isComplete, type Outlet, offHeap, pieceBytes, type Sending } from "../exchange.ts";
 import { limits } from "../limits.ts";
 import { http2StreamOf } from "./http2-connections.ts";
 import { whenOver } from "./response-end.ts";
 
-/** Writes a reply at the pace of its caller. Resolves when Node has the last piece. */
-export async function sendToNode({ reply, sending }: Answered, response: ServerResponse): Promise<void> {
+/** Writes a reply at the pace of its caller. A long one gives a promise, which resolves when Node has the last piece. */
+export function sendToNode({ reply, sending }: Answered, response: ServerResponse): Promise<void> | void {
   const { status, body } = reply;
   // A timeout middleware has answered meanwhile.
   if (response.headersSent) return sending.end();
-  const headers = headersFor(response, reply);
-  const outlet = new NodeOutlet(response, sending);
-  if (!isComplete(body)) {
-    response.writeHead(status, headers);
-    for await (const event of body) if (!(await outlet.write(event))) return;
-    return outlet.end(undefined, 0);
-  }
-  const byteLength = body === undefined ? 0 : Buffer.byteLength(body);
-  if (body !== undefined) headers["content-length"] = `${byteLength}`;
-  response.writeHead(status, headers);
-  if (body === undefined || byteLength <= pieceBytes || response.req.method === "HEAD") outlet.end(body, byteLength);
-  else if (await outlet.write(body)) outlet.end(undefined, 0);
-}
-
-function headersFor(response: ServerResponse, reply: Reply): Record<string, string> {
-  const headers: Record<string, string> = Object.assign({}, reply.headers);
+  // Each reply has an object of its own, from `withCommonHeaders`.
+  const headers: Record<string, string> = reply.headers;
   // HTTP/2 forbids this header, and ends a connection by a frame instead.
   if ("connection" in headers && http2StreamOf(response) !== undefined) delete headers["connection"];
   const earlier = headers["vary"] && response.getHeader("vary");
   if (earlier) headers["vary"] = `${[earlier].flat().join(", ")}, ${headers["vary"]}`;
-  return headers;
+  const outlet = new NodeOutlet(response, sending);
+  const byteLength = body !== undefined && isComplete(body) ? Buffer.byteLength(body) : undefined;
+  if (byteLength !== undefined) headers["content-length"] = `${byteLength}`;
+  response.writeHead(status, headers);
+  if (!isComplete(body)) return outlet.writeAll(body);
+  const isShort = (byteLength ?? 0) <= pieceBytes || response.req.method === "HEAD";
+  return isShort || body === undefined ? outlet.end(body, byteLength ?? 0) : outlet.writeAll([body]);
 }
 
 /** Gives Node a long answer piece by piece, because each piece that leaves shows that the caller reads. */
@@ -49,8 +41,13 @@ class NodeOutlet implements Outlet {
     this.#sending = sending;
   }
 
+  async writeAll(parts: AsyncIterable<string | Uint8Array> | readonly (string | Uint8Array)[]): Promise<void> {
+    for await (const part of parts) if (!(await this.#write(part))) return;
+    this.end(undefined, 0);
+  }
+
   /** Resolves with false if the caller has gone or was cut off. */
-  async write(part: string | Uint8Array): Promise<boolean> {
+  async #write(part: string | Uint8Array): Promise<boolean> {
     const response = this.#response;
     const whole = typeof part === "string" ? offHeap(part) : part;
     if (!this.#begin(whole.length)) return false;

@@ -191,16 +191,19 @@ export class WorkerRoutes {
     try {
       return await version.run(
         caller,
-        (current, activeVersion) => {
+        async (current, activeVersion) => {
           const result = messages.read(
             report.result,
             "workResult",
             [...flow.answers, ...flow.refusals],
             activeVersion,
           ).frame;
-          return allowances.counted(result, current, () =>
-            this.#finish(flow, attempt, { type: "Done", result }, current),
-          );
+          allowances.beginCall(result, current);
+          try {
+            return await this.#finish(flow, attempt, { type: "Done", result }, current);
+          } finally {
+            allowances.endCall(result, current);
+          }
         },
         true,
       );

@@ -1,5 +1,6 @@
 import type { Message, ServiceDefinition, ServiceFamily } from "../../service/definition.ts";
-import type { JsonView, VersionedValue } from "../../wire/json/versions.ts";
+import type { JsonLimits, JsonOptions } from "../../wire/index.ts";
+import type { JsonView } from "../../wire/json/versions.ts";
 
 /** Describes the HTTP API of a service as data. `hawser generate` writes it as `api` in `http.ts`. */
 export interface ApiDefinition {
@@ -51,16 +52,5 @@ export interface FamilyJson {
   toJson(message: never): string;
   /** @internal */
   toJson(message: never, options: { readonly view: JsonView | undefined }): string;
-  fromJsonValue(
-    json: unknown,
-    options: {
-      readonly type: string | undefined;
-      /** @internal */
-      readonly missingAsNull?: boolean;
-      /** @internal */
-      readonly version?: number | undefined;
-      /** @internal */
-      readonly versioned?: VersionedValue[] | undefined;
-    },
-  ): Message;
+  fromJsonValue(json: unknown, options: Omit<JsonOptions, keyof JsonLimits>): Message;
 }

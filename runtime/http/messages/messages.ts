@@ -170,7 +170,7 @@ export class Messages {
     const type = names.length === 1 ? names[0] : undefined;
     const { version } = this;
     const versioned: VersionedValue[] | undefined = version === undefined ? [] : undefined;
-    const options = { type, missingAsNull: true, version, versioned };
+    const options = { type, missingAsNull: true, version, versioned, isEncodedNext: version !== undefined };
     const message = this.#withinHeap(() => this.#json(family).fromJsonValue(json, options));
     expectOneOf(names, message);
     const versions = this.#versionsOf(family);

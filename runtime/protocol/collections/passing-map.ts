@@ -29,8 +29,7 @@ export class PassingMap<Key, Value> {
 
   delete(key: Key): boolean {
     if (!this.#map.delete(key)) return false;
-    this.#deletions++;
-    this.#moveIfDue();
+    if (++this.#deletions > DELETIONS_MIN) this.#moveIfDue();
     return true;
   }
 

@@ -40,6 +40,11 @@ export interface JsonOptions extends JsonLimits {
    * @internal
    */
   readonly versioned?: VersionedValue[] | undefined;
+  /**
+   * Skips the check by an encoder, because the caller encodes the message in `version` next.
+   * @internal
+   */
+  readonly isEncodedNext?: boolean | undefined;
   /** The only message to accept. The JSON may then leave `type` out. */
   readonly type?: string | undefined;
   /**
@@ -91,11 +96,12 @@ export function jsonCodec<Message, Read extends Message = Message>(
   };
   const fromJsonValue: JsonCodec<Message, Read>["fromJsonValue"] = (
     json,
-    { type, bytesAsText = false, missingAsNull = false, version, versioned } = {},
+    { type, bytesAsText = false, missingAsNull = false, version, versioned, isEncodedNext = false } = {},
   ) => {
     const accepting = checksOf(version);
     const reader = new JsonReader(shapes, bytesAsText, missingAsNull, version, versioned);
     const message = reader.message(json, union, type) as Read;
+    if (isEncodedNext && reader.ownPlaces.length === 0) return message;
     const decode = encoded<Message>(message, accepting);
     const readBack = reader.ownPlaces.length === 0 ? undefined : decode();
     for (const { keys, path, value } of reader.ownPlaces) {

@@ -34,10 +34,17 @@ export class Quotas {
 
   /** Adds to what an account uses. A negative amount releases it. */
   add(account: string | undefined, amount: number): void {
-    if (account === undefined) return;
-    const held = this.#held.get(account);
-    if (held === undefined) this.#held.set(account, { amount });
-    else held.amount += amount;
+    if (account !== undefined) this.of(account).amount += amount;
+  }
+
+  /** The counter of an account. It is valid until the next call, which may drop counters that are zero. */
+  of(account: string): { amount: number } {
+    let held = this.#held.get(account);
+    if (held === undefined) {
+      held = { amount: 0 };
+      this.#held.set(account, held);
+    }
+    return held;
   }
 
   clear(): void {
