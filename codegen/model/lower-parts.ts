@@ -58,6 +58,7 @@ import { namesIn } from "./recursion.ts";
 import { scalingOf } from "./scaling.ts";
 import { type Length, parseFieldType, type TypeExpression, terminatorOf } from "./type-expression.ts";
 import { typeText } from "./type-notation.ts";
+import type { Unchanged } from "./unchanged.ts";
 
 /** What all steps of one version share. */
 export interface LoweringContext {
@@ -69,6 +70,7 @@ export interface LoweringContext {
   readonly endianness: Endianness;
   /** The result of the first lowering pass, which the second pass uses to look into named types. */
   readonly earlierPass?: { readonly version: VersionModel; readonly outer: OuterParts | undefined } | undefined;
+  readonly unchanged?: Unchanged | undefined;
 }
 
 /** A part whose role may change when a later part uses it. */

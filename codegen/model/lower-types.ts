@@ -18,6 +18,8 @@ import { parseFieldType } from "./type-expression.ts";
 export function lowerNamedTypes(context: LoweringContext): NamedType[] {
   const definitions: SchemaDocument["types"] = context.document.types;
   const types = Object.entries(definitions).flatMap(([name, definition]) => {
+    const unchanged = context.unchanged?.type(name);
+    if (unchanged !== undefined) return [unchanged];
     const { isPresent, lifetime } = lifetimeOf(definition, 1, context.version);
     if (!isPresent) return [];
     const type = withoutUndefined<NamedType>({

@@ -30,15 +30,32 @@ import { findOuterParts } from "./outer-parts.ts";
 import { withPlainBits } from "./plain-bits.ts";
 import { lowerService } from "./service-model.ts";
 import { parseFieldType } from "./type-expression.ts";
+import { type Unchanged, unchangedAfter } from "./unchanged.ts";
 import { withoutUnusedLengths } from "./unused-lengths.ts";
 
 /** Lowers a validated schema to its model. It does not repeat the checks of the loader. */
 export function lowerSchema(document: SchemaDocument): Model {
+  return models.getOrInsertComputed(document, () =>
+    lowerVersions(document, Object.keys(document.versions).map(Number)),
+  );
+}
+
+/** One command asks for the model of its schema many times. */
+const models = new WeakMap<SchemaDocument, Model>();
+
+/** A model that speaks only some versions. Its `all` still has the members of every version. */
+export function lowerVersions(document: SchemaDocument, numbers: readonly number[]): Model {
   const known = Object.entries(document.versions)
     .map(([number, version]) => ({ ...version, number: Number(number), doc: version.doc.trim() }))
     .sort((a, b) => a.number - b.number);
   const retired = known.filter(({ status }) => status === "retired");
-  const all = lowerVersion(document, { number: 0, packing: "byte", doc: "All versions together." });
+  const all = lowerAll(document);
+  const versions: VersionModel[] = [];
+  for (const version of known.filter(({ status, number }) => status !== "retired" && numbers.includes(number))) {
+    const previous = versions.at(-1);
+    const unchanged = previous?.number === version.number - 1 ? unchangedAfter(document, previous) : undefined;
+    versions.push(withPlainBits(lowerVersion(document, version, unchanged)));
+  }
   return withoutUndefined({
     protocol: document.protocol,
     doc: document.doc.trim(),
@@ -46,9 +63,7 @@ export function lowerSchema(document: SchemaDocument): Model {
     line: document.frame.line && lowerLine(document.frame.line),
     openings: document.frame.openings,
     functions: document.functions,
-    versions: known
-      .filter(({ status }) => status !== "retired")
-      .map((version) => withPlainBits(lowerVersion(document, version))),
+    versions,
     retired: retired.length === 0 ? undefined : retired.map(({ number, doc, packing }) => ({ number, doc, packing })),
     all,
     ...lowerFlows(document, all),
@@ -56,27 +71,38 @@ export function lowerSchema(document: SchemaDocument): Model {
   });
 }
 
+/** Lowers `Model.all`. */
+export function lowerAll(document: SchemaDocument): VersionModel {
+  const version = { number: 0, packing: "byte", doc: "All versions together." } as const;
+  return mergedVersions.getOrInsertComputed(document, () => lowerVersion(document, version));
+}
+
+const mergedVersions = new WeakMap<SchemaDocument, VersionModel>();
+
 interface Version extends Pick<VersionModel, "number" | "packing" | "doc"> {
   readonly status?: VersionDefinition["status"];
   readonly wire?: number;
 }
 
 /** Lowers one version. It can be a retired one. */
-export function lowerVersion(document: SchemaDocument, version: Version): VersionModel {
+export function lowerVersion(document: SchemaDocument, version: Version, unchanged?: Unchanged): VersionModel {
   // A step can depend on the types in it and around it, which are known only after a first pass.
-  const first = lowerPass(document, version, undefined);
-  return lowerPass(document, version, { version: first, outer: findOuterParts(first) });
+  const first = lowerPass(document, version, undefined, unchanged);
+  const outer = findOuterParts(first);
+  return lowerPass(document, version, { version: first, outer }, outer === undefined ? unchanged : undefined);
 }
 
 function lowerPass(
   document: SchemaDocument,
   version: Version,
   earlierPass: LoweringContext["earlierPass"],
+  unchanged: Unchanged | undefined,
 ): VersionModel {
   const { frame } = document;
   const context: LoweringContext = {
     document,
     earlierPass,
+    unchanged,
     version: version.number,
     isBitPacked: version.packing === "bit",
     endianness: { bytes: frame.byteOrder ?? "big", bits: frame.bitOrder ?? "big" },
@@ -164,9 +190,8 @@ class FamilyLowering {
   #classicFrame(): SequenceStep {
     const [opening, { tag }] = [this.#opening(), this.#frame];
     if (tag === undefined) return this.#onlyMessage(new PartLowering(this.#context), opening, []);
-    const choice = this.#choice("tag", tag, this.#messages, (message) =>
-      this.#inFrame(new PartLowering(this.#context), [], message),
-    );
+    const parts = (message: MessageDefinition) => this.#inFrame(new PartLowering(this.#context), [], message);
+    const choice = this.#choice("tag", tag, this.#messages, parts, this.#context.unchanged);
     return { kind: "sequence", parts: [...opening, { step: choice, since: 1 }] };
   }
 
@@ -240,12 +265,16 @@ class FamilyLowering {
     type: string | ReturnType<PartLowering["type"]>,
     messages: MessageEntries,
     parts: (message: MessageDefinition) => Part[],
+    unchanged?: Unchanged,
   ): ChoiceStep {
     const tag = typeof type === "string" ? this.#tag(type) : type;
     if (tag.kind !== "number" && tag.kind !== "bytes")
       throw new Error(`the tag ${name} is neither a number nor a text`);
     const cases = messages.map(([messageName, message]): Case => {
-      const step = { kind: "sequence", type: this.#typeOf(messageName, message), parts: parts(message) } as const;
+      // These two kinds of message depend on the others of their family.
+      const isIndependent = !message.unknown && !containsMessages(message);
+      const known = isIndependent ? unchanged?.message(this.#name, messageName) : undefined;
+      const step = known ?? { kind: "sequence", type: this.#typeOf(messageName, message), parts: parts(message) };
       return {
         is: message.tag === undefined ? [] : [message.tag].flat(),
         ...(message.unknown && { isOther: true }),

@@ -1,13 +1,14 @@
 import { stepsWithin } from "./bit-layout.ts";
 import { isProperty } from "./measure.ts";
 import type { Step, VersionModel } from "./model.ts";
-import { stepsIn } from "./steps-in.ts";
+import { stepSearch, stepsIn } from "./step-search.ts";
 
 /**
  * The fields in a frame that give the length of a value with `trailingZeros: omit`, and must also agree with something
  * else. The omitted zeros decide that length, so encoders refuse some messages that decoders return.
  */
 export function conflictingLengths(frame: Step, version: VersionModel): readonly string[] {
+  if (!omitsZeros(frame, version)) return [];
   return stepsWithin(frame, version).flatMap((step) => {
     // All elements of a list share a length from outside it.
     if (step.kind === "list") return trimmedLengths(step.item, version);
@@ -22,6 +23,8 @@ export function conflictingLengths(frame: Step, version: VersionModel): readonly
     );
   });
 }
+
+const omitsZeros = stepSearch((step) => step.kind === "scope" && step.trimmed !== undefined);
 
 interface LengthUse {
   readonly name: string;

@@ -2,7 +2,7 @@ import type { BitOrder } from "../model/bit-layout.ts";
 import { bodyOf, type Frame, frameOf } from "../model/frame.ts";
 import { layoutKey } from "../model/measure.ts";
 import type { Family, Model, Step, VersionModel } from "../model/model.ts";
-import { familyIn, findMessage } from "./frame-parts.ts";
+import { familyIn, findMessage, messagesIn } from "./frame-parts.ts";
 import { framedMessage } from "./framed-messages.ts";
 import { layoutIn, typeLayoutIn } from "./layouts.ts";
 import { functionsOwner } from "./type-names.ts";
@@ -23,9 +23,18 @@ export function familyFunction(
   family: Family,
   isNestedMessage: boolean,
 ): FunctionName {
-  const suffix = model.versions.length === 1 ? "" : `V${version.number}`;
+  const first = isNestedMessage ? version : firstWithSameMessages(model, version, family);
+  const suffix = model.versions.length === 1 ? "" : `V${first.number}`;
   const [prefix, kind] = isNestedMessage ? ["Inner", "inner"] : ["", "family"];
   return { name: prefix + family.typeName + suffix, key: `${kind} ${family.name} ${suffix}` };
+}
+
+/** A version that lacks a message gets its own function, because the error for that message names the version. */
+function firstWithSameMessages({ versions, all }: Model, version: VersionModel, family: Family): VersionModel {
+  const messages = messagesIn(version, family);
+  if (messages.length === 0 || messages.length !== messagesIn(all, family).length) return version;
+  const isSame = (other: VersionModel) => messages.every((one) => findMessage(other, family, one.type.name) === one);
+  return versions.find(isSame) ?? version;
 }
 
 /**
@@ -43,9 +52,11 @@ export function messageFunction(
   const isOwn = isNestedMessage && step.parts.some((part) => bodyOf(part) !== undefined);
   // A message's encoder also writes the header before the tag, so versions that differ there cannot share it.
   const { version, suffix } =
-    layoutIn(model, wanted, (one) => headerStep(one, family)).suffix !== ""
+    layoutIn(model, wanted, `header ${family.name}`, (one) => headerStep(one, family)).suffix !== ""
       ? { version: wanted, suffix: `V${wanted.number}` }
-      : layoutIn(model, wanted, (one) => findMessage(one, family, name, isOwn));
+      : layoutIn(model, wanted, `message ${family.name} ${name} ${isOwn}`, (one) =>
+          findMessage(one, family, name, isOwn),
+        );
   const base = (isOwn ? "Inner" : "") + step.type.typeName;
   return {
     name: base + suffix,

@@ -14,28 +14,42 @@ export interface Layout {
   readonly suffix: string;
 }
 
-/** The layout of a message or type in one version. `stepIn` looks the message or type up in any version. */
-export function layoutIn(
-  model: Model,
-  version: VersionModel,
-  stepIn: (version: VersionModel) => Step | undefined,
-): Layout {
-  const firstByKey = new Map<string, VersionModel>();
-  for (const candidate of model.versions) {
-    const step = stepIn(candidate);
-    if (step === undefined) continue;
-    const key = keyIn(step, candidate);
-    if (!firstByKey.has(key)) firstByKey.set(key, candidate);
-  }
-  const step = stepIn(version);
-  const first = step === undefined ? undefined : firstByKey.get(keyIn(step, version));
-  if (first === undefined) throw new Error(`version ${version.number} lacks what is to be written`);
-  return { version: first, suffix: firstByKey.size === 1 ? "" : `V${first.number}` };
+/**
+ * The layout of a message or type in one version. `stepIn` looks the message or type up in any version, and `id` identifies
+ * what it looks up.
+ */
+export function layoutIn(model: Model, version: VersionModel, id: string, stepIn: StepIn): Layout {
+  const known = layoutsByModel.getOrInsertComputed(model, () => new Map());
+  const layout = known.getOrInsertComputed(id, () => layoutsOf(model, stepIn)).get(version.number);
+  if (layout === undefined) throw new Error(`version ${version.number} lacks what is to be written`);
+  return layout;
 }
 
 /** The layout of a named type in one version. */
 export function typeLayoutIn(model: Model, version: VersionModel, name: string): Layout {
-  return layoutIn(model, version, ({ types }) => types.find((type) => type.name === name)?.step);
+  return layoutIn(model, version, `type ${name}`, ({ types }) => types.find((type) => type.name === name)?.step);
+}
+
+type StepIn = (version: VersionModel) => Step | undefined;
+
+const layoutsByModel = new WeakMap<Model, Map<string, ReadonlyMap<number, Layout>>>();
+
+/** By the numbers of the versions that have the step. */
+function layoutsOf({ versions }: Model, stepIn: StepIn): ReadonlyMap<number, Layout> {
+  const keys = new Map<Step, string>();
+  const firstByKey = new Map<string, VersionModel>();
+  const firstByNumber = new Map<number, VersionModel>();
+  for (const version of versions) {
+    const step = stepIn(version);
+    if (step === undefined) continue;
+    const key = keys.getOrInsertComputed(step, () => keyIn(step, version));
+    firstByNumber.set(version.number, firstByKey.getOrInsert(key, version));
+  }
+  const layoutOf = (first: VersionModel) => ({
+    version: first,
+    suffix: firstByKey.size === 1 ? "" : `V${first.number}`,
+  });
+  return new Map(Array.from(firstByNumber, ([number, first]) => [number, layoutOf(first)]));
 }
 
 /**

@@ -28,13 +28,37 @@ export function formIn<Definition extends History>(definition: Definition, versi
  * The schema with the types, limits and names of one version, and without `before`. It still has the fields, values and messages of
  * all versions. With `isOnlyVersion` the caller will leave those out, so no field is optional for their sake.
  */
-export function documentIn(
+export function documentIn(document: SchemaDocument, version: number, options: FormOptions = {}): SchemaDocument {
+  const { changes, documents } = formsByDocument.getOrInsertComputed(document, () => ({
+    changes: changesIn([document.types, document.messages]),
+    documents: new Map(),
+  }));
+  // All versions between two changes get the same object, so that what is derived from it is computed once.
+  const laterChanges = version === 0 ? 0 : changes.filter((changed) => changed > version).length;
+  const key = [laterChanges, options.keepsNames === true, options.isOnlyVersion === true].join();
+  return documents.getOrInsertComputed(key, () => withFormsOf(document, version, options));
+}
+
+interface FormOptions {
+  readonly keepsNames?: boolean;
+  readonly isOnlyVersion?: boolean;
+}
+
+const formsByDocument = new WeakMap<
+  SchemaDocument,
+  { readonly changes: readonly number[]; readonly documents: Map<string, SchemaDocument> }
+>();
+
+/** The versions under all keys `before` within a value. */
+function changesIn(value: unknown): readonly number[] {
+  if (typeof value !== "object" || value === null) return [];
+  return [...Object.keys(Object(Reflect.get(value, "before"))).map(Number), ...Object.values(value).flatMap(changesIn)];
+}
+
+function withFormsOf(
   document: SchemaDocument,
   version: number,
-  {
-    keepsNames = false,
-    isOnlyVersion = false,
-  }: { readonly keepsNames?: boolean; readonly isOnlyVersion?: boolean } = {},
+  { keepsNames, isOnlyVersion }: FormOptions,
 ): SchemaDocument {
   const formerNames = new Map<string, string>();
   const fieldsIn = (owner: string, fields: FieldDefinitions): FieldDefinitions =>

@@ -29,11 +29,18 @@ export function withNames(document: SchemaDocument, newName: NewName): SchemaDoc
 export function withFormerNames(document: SchemaDocument, version: number): SchemaDocument {
   const { formerNames } = document.shortForm ?? {};
   if (formerNames === undefined) return document;
-  return withNames(document, (owner, member) => {
+  const formerName: NewName = (owner, member) => {
     const names = Object.hasOwn(formerNames, owner) ? formerNames[owner]?.[member] : undefined;
     return Object.entries(names ?? {}).find(([before]) => version < Number(before))?.[1] ?? member;
-  });
+  };
+  // All versions between two renames get the same object, so that what is derived from it is computed once.
+  const renames = Object.values(formerNames).flatMap((members) => Object.values(members).flatMap(Object.keys));
+  const laterRenames = renames.filter((before) => version < Number(before)).length;
+  const known = renamedDocuments.getOrInsertComputed(document, () => new Map());
+  return known.getOrInsertComputed(laterRenames, () => withNames(document, formerName));
 }
+
+const renamedDocuments = new WeakMap<SchemaDocument, Map<number, SchemaDocument>>();
 
 type Mapping<Value> = Readonly<Record<string, Value>>;
 

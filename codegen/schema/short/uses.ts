@@ -62,6 +62,11 @@ export function usesIn(document: SchemaDocument): (owner: string) => Use {
 
 /** Like `usesIn`, but removed tables count too, because their migrations still read rows. */
 export function usesInAllTables(document: SchemaDocument): (owner: string) => Use {
-  const tables = Object.entries(document.tables ?? {}).map(([name, { removed: _, ...table }]) => [name, table]);
-  return usesIn({ ...document, tables: Object.fromEntries(tables) });
+  return usesByDocument.getOrInsertComputed(document, () => {
+    const tables = Object.entries(document.tables ?? {}).map(([name, { removed: _, ...table }]) => [name, table]);
+    return usesIn({ ...document, tables: Object.fromEntries(tables) });
+  });
 }
+
+/** The types of each release need the same uses. */
+const usesByDocument = new WeakMap<SchemaDocument, (owner: string) => Use>();

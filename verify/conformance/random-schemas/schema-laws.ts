@@ -5,7 +5,7 @@ import { compareSchemas } from "../../../codegen/evolution/compare-schemas.ts";
 import { type Lock, lockBaseline, lockText, parseLock, withVersion } from "../../../codegen/evolution/lock.ts";
 import { readFrame } from "../../../codegen/interpret/read-frame.ts";
 import { loadCodec } from "../../../codegen/load-codec.ts";
-import { lowerSchema } from "../../../codegen/model/lower.ts";
+import { lowerSchema, lowerVersions } from "../../../codegen/model/lower.ts";
 import { proveSchema } from "../../../codegen/proof/prove-schema.ts";
 import { formatSchema } from "../../../codegen/schema/format/format-schema.ts";
 import { lintSchema } from "../../../codegen/schema/lint/lint-schema.ts";
@@ -36,6 +36,10 @@ export const schemaLaws: Readonly<Record<string, Law>> = {
     ok(formatted.ok && again.ok, "the formatted schema is refused");
     deepStrictEqual(lowerSchema(again.document), schema.model, "the model changes");
     deepStrictEqual(formatSchema(formatted.text, file), formatted, "a second run changes the text");
+  },
+  unchanged: ({ loaded: { document } }) => {
+    for (const version of lowerSchema(document).versions)
+      deepStrictEqual(lowerVersions(document, [version.number]).versions, [version], "a version has kept an old step");
   },
   imports,
   release,
