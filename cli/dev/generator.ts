@@ -2,11 +2,11 @@ import { existsSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { lockPathOf } from "../../codegen/evolution/lock.ts";
 import { readImportedFile } from "../../codegen/schema/imports/import-source.ts";
-import { loadSchema } from "../../codegen/schema/load.ts";
 import { CommandError, type CommandOutput, onlySchema, parseOptions } from "../command.ts";
 import { type GenerateTask, generateFiles, parseTarget, targetOptions } from "../generate/generate.ts";
-import { checkSchema } from "../schema/check.ts";
+import { checkLoaded } from "../schema/check.ts";
 import { readTextFile } from "../schema/schema-file.ts";
+import { type LoadedSchema, loadSchemaText } from "../schema/schema-state.ts";
 import { fingerprintOf } from "./file-watch.ts";
 import { generateArguments, generatingScripts } from "./script-commands.ts";
 
@@ -31,17 +31,21 @@ export class Generator {
     this.#done = undefined;
     const schemas = [...new Set(this.tasks.map(({ schema }) => schema))];
     const fingerprints = new Map<string, string>();
+    const found = (path: string) => fingerprints.set(resolve(path), fingerprintOf(path));
+    const loaded = new Map<string, LoadedSchema | undefined>();
     try {
-      for (const schema of schemas)
-        await findInputs(schema, (path) => fingerprints.set(resolve(path), fingerprintOf(path)));
+      for (const schema of schemas) loaded.set(schema, await loadWithInputs(schema, found, this.#output));
     } finally {
       this.inputs = [...fingerprints.keys()];
     }
     const permissions = { rules: [], source: false, because: undefined };
-    for (const schema of schemas)
-      if ((await checkSchema({ schema, older: [], permissions, isBrief: true }, this.#output)) !== 0) return false;
-    for (const task of this.tasks)
-      if ((await generateFiles({ ...task, isChecked: true }, this.#output)) !== 0) return false;
+    const check = { older: [], permissions, isBrief: true };
+    for (const schema of loaded.values())
+      if (schema === undefined || (await checkLoaded(schema, check, this.#output)) !== 0) return false;
+    for (const task of this.tasks) {
+      const checked = { ...task, isChecked: true, loaded: loaded.get(task.schema) };
+      if ((await generateFiles(checked, this.#output)) !== 0) return false;
+    }
     this.#done = this.#state([...fingerprints.values()]);
     return true;
   }
@@ -72,13 +76,18 @@ function tasksOf(scripts: Readonly<Record<string, unknown>>): readonly GenerateT
 }
 
 /** `found` is called with each file before the file is read, even if the file is missing. */
-async function findInputs(schema: string, found: (path: string) => void): Promise<void> {
+async function loadWithInputs(
+  schema: string,
+  found: (path: string) => void,
+  output: CommandOutput,
+): Promise<LoadedSchema | undefined> {
   found(schema);
   found(lockPathOf(schema));
   const read = (path: string) => {
     found(path);
     return readImportedFile(path);
   };
-  const loaded = loadSchema(await readTextFile(schema), schema, { path: schema, read });
-  if (loaded.ok && loaded.document.functions !== undefined) found(resolve(schema, "..", loaded.document.functions));
+  const loaded = await loadSchemaText(await readTextFile(schema), schema, output, { path: schema, read });
+  if (loaded?.document.functions !== undefined) found(resolve(schema, "..", loaded.document.functions));
+  return loaded;
 }

@@ -7,7 +7,7 @@ import { Unsupported } from "../../codegen/emit/unsupported.ts";
 import { didYouMean } from "../../codegen/nearest-name.ts";
 import { compareOutput, isHandWritten, type OutputChange, writeOutput } from "../../codegen/output.ts";
 import type { ProvenSchema } from "../../codegen/proof/failures.ts";
-import type { SchemaDocument } from "../../codegen/schema/document.ts";
+import { isLibrary, type SchemaDocument } from "../../codegen/schema/document.ts";
 import {
   type Command,
   CommandError,
@@ -20,8 +20,8 @@ import {
   usageError,
 } from "../command.ts";
 import { ownFunctions } from "../schema/own-functions.ts";
-import { loadSchemaFile, printDiagnostics, readTextFile } from "../schema/schema-file.ts";
-import { loadSchemaText } from "../schema/schema-state.ts";
+import { loadProtocolFile, onlyTypesError, printDiagnostics } from "../schema/schema-file.ts";
+import { type LoadedSchema, loadSchemaText } from "../schema/schema-state.ts";
 import { BuildInputs } from "./build-inputs.ts";
 import { lockAllows } from "./lock-check.ts";
 
@@ -79,8 +79,7 @@ Editors check and complete a schema that begins with
     if (depfile === "") throw usageError("generate", "--depfile needs the name of a file");
     if (check && depfile !== undefined)
       throw usageError("generate", "--check writes nothing, so it takes no --depfile");
-    if (!(await lockAllows(schema, output))) return 1;
-    return generateFiles({ schema, ...target, check, depfile, isForCargo }, output);
+    return generateFiles({ schema, ...target, check, depfile, isForCargo, checksLock: true }, output);
   },
 };
 
@@ -98,6 +97,10 @@ export interface GenerateTask extends Omit<GenerateOptions, "sourceName" | "func
   readonly isForCargo?: boolean | undefined;
   /** The lints are known already, so they are not printed. */
   readonly isChecked?: boolean | undefined;
+  /** Generates nothing if the schema's lock refuses a change. */
+  readonly checksLock?: boolean | undefined;
+  /** The schema, if the caller has loaded it already. The result then does not list its imports. */
+  readonly loaded?: LoadedSchema | undefined;
   /** Replaces the schema's byte order, for a format that exists in both orders. */
   readonly byteOrder?: "big" | "little" | undefined;
   /** Output files that are not needed there. */
@@ -144,16 +147,18 @@ export async function generateInMemory(
   output: CommandOutput,
 ): Promise<Generated | undefined> {
   const inputs = new BuildInputs(task.schema);
-  const loaded = await loadSchemaFile(task.schema, output, (path) => inputs.add(path));
+  const loaded = task.loaded ?? (await loadProtocolFile(task.schema, output, (path) => inputs.add(path)));
   if (loaded === undefined) return undefined;
-  const document = inByteOrder(loaded, task.byteOrder);
+  if (isLibrary(loaded.document)) throw onlyTypesError(task.schema);
+  if (task.checksLock && !(await lockAllows(loaded, output))) return undefined;
+  const document = inByteOrder(loaded.document, task.byteOrder);
   const { generate } = await import("../../codegen/generate.ts");
   const { emit, wireImport, importExtension, javaPackage, earlierVectors, isForRuntime } = task;
   const hasExamples = emit.includes("vectors") || emit.includes("manual");
   const functions = await ownFunctions(task.schema, hasExamples ? document.functions : undefined);
   const { seriousLints } = await import("../../codegen/schema-warnings.ts");
   const { exampleWarnings } = await import("../../codegen/example-warnings.ts");
-  const schema = { document, text: await readTextFile(task.schema), file: task.schema };
+  const schema = { document, text: loaded.text, file: task.schema };
   const warnings = await orDiagnostics(schema, output, (one) => [
     ...(task.isChecked ? [] : seriousLints(schema)),
     ...(emit.includes("vectors") ? exampleWarnings({ ...schema, document: one }, functions) : []),

@@ -1,17 +1,24 @@
 import { constants } from "node:buffer";
 import { readFile } from "node:fs/promises";
+import type { SchemaText } from "../../codegen/evolution/finding-diagnostics.ts";
 import { reasonOf } from "../../codegen/output.ts";
 import type { Diagnostic } from "../../codegen/schema/diagnostics.ts";
 import { isLibrary, type SchemaDocument } from "../../codegen/schema/document.ts";
+import type { LoadResult } from "../../codegen/schema/load.ts";
 import { fileText } from "../../codegen/text-file.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 
-/** Reads and checks a schema. Prints its problems to standard error and then returns `undefined`. `onImport` gets each imported file. */
-export async function loadSchemaFile(
+/** Reads and checks a schema. Prints its problems to standard error and then returns `undefined`. */
+export async function loadSchemaFile(path: string, output: CommandOutput): Promise<SchemaDocument | undefined> {
+  return (await loadProtocolFile(path, output))?.document;
+}
+
+/** Like `loadSchemaFile`, and returns the text and the positions too. `onImport` gets each imported file. */
+export async function loadProtocolFile(
   path: string,
   output: CommandOutput,
   onImport?: (path: string) => void,
-): Promise<SchemaDocument | undefined> {
+): Promise<(LoadResult & SchemaText & { readonly ok: true }) | undefined> {
   const text = await readTextFile(path);
   const { loadSchema } = await import("../../codegen/schema/load.ts");
   const { readImportedFile } = await import("../../codegen/schema/imports/import-source.ts");
@@ -21,11 +28,15 @@ export async function loadSchemaFile(
     return imported;
   };
   const result = loadSchema(text, path, { path, read });
-  if (result.ok && !isLibrary(result.document)) return result.document;
-  if (result.ok) throw new CommandError(`${path} has only types, and no messages; name a schema that imports them`);
+  if (result.ok && !isLibrary(result.document)) return { ...result, text, file: path };
+  if (result.ok) throw onlyTypesError(path);
   await printDiagnostics(result.diagnostics, output);
   output.printError(`${path} has ${countText(result.diagnostics.length, "error")}`);
   return undefined;
+}
+
+export function onlyTypesError(path: string): CommandError {
+  return new CommandError(`${path} has only types, and no messages; name a schema that imports them`);
 }
 
 /** Prints diagnostics to standard error, with an empty line after each. */

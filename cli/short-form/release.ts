@@ -84,11 +84,11 @@ export async function release(task: ReleaseTask, output: CommandOutput, ask?: As
   const lockState = amends ? await lockBefore(schema, short.history) : undefined;
   const permissions = { rules: [], source: false, because: undefined };
   if ((await checkLoaded(loaded, { older: [], permissions, isBrief: true, lockState }, output)) !== 0) return 1;
-  const { asReleased, historyPathOf, historyText, previousPathOf } = await import(
+  const { asReleased, historyPathOf, isSameHistory, previousPathOf } = await import(
     "../../codegen/schema/short/history.ts"
   );
   const released = asReleased(document);
-  if (short.history !== undefined && historyText(short.history) === historyText(released)) {
+  if (short.history !== undefined && isSameHistory(short.history, released)) {
     output.print(`${schema} is unchanged since release ${number}. If a handler gives other outcomes now, use --bump.`);
     return 0;
   }

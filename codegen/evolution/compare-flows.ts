@@ -41,11 +41,12 @@ export function checkNewRequests(
   document: SchemaDocument,
   findings: Findings,
 ): void {
+  if (isService(document)) return;
   const requestsOf = ({ ask, more }: Pick<FlowProjection, "ask" | "more">) => [ask, ...namesOfEnding(more)];
   // A version lacks the flows whose answers are newer, so all released versions count.
   const released = [...baseline.versions.values()].filter(({ status }) => status !== "draft");
   const known = new Set(released.flatMap(({ projection }) => Object.values(projection.flows).flatMap(requestsOf)));
-  if (known.size === 0 || isService(document)) return;
+  if (known.size === 0) return;
   for (const [name, flow] of Object.entries(resolvedFlows(document))) {
     const place = { label: `flow ${name}`, pointer: child("/flows", name) };
     const families = askFamilies(flow.ask, familiesIn(document));

@@ -130,6 +130,8 @@ function compareProjections(
   isDraft: boolean,
 ): Findings {
   const findings = new Findings(number, isDraft);
+  // This is the usual case for a frozen version, and saves lowering both sides.
+  if (JSON.stringify(before) === JSON.stringify(after)) return findings;
   compareVersions({
     number,
     before: resolveProjection(before),

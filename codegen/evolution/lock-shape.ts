@@ -25,7 +25,11 @@ export const lockShape: object = {
       versions: { ...mapOf({ $ref: "#/$defs/version" }), propertyNames: { pattern: "^[1-9][0-9]*$" } },
       taken: objectOf({ messages: mapOf({ $ref: "#/$defs/taken" }), types: mapOf({ $ref: "#/$defs/taken" }) }),
     },
-    { changes: mapOf(names), records: mapOf(objectOf({ changes: listOf(change) })) },
+    {
+      verified: { $ref: "#/$defs/digest" },
+      changes: mapOf(names),
+      records: mapOf(objectOf({ changes: listOf(change) })),
+    },
   ),
   $defs: {
     digest: { type: "string", pattern: "^sha256:[0-9a-f]{64}$" },

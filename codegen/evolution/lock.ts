@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import type { ReleaseRecord } from "../../runtime/release/record.ts";
 import { jsonLines } from "../json-lines.ts";
 import { shapeErrorsOf } from "../json-shape.ts";
@@ -35,6 +36,8 @@ export interface Lock {
 interface LockFile extends Lock {
   readonly lock: number;
   readonly changes?: ChangeTexts;
+  /** The digest of `versions`, whose own digests were verified when it was written. Formats before 5 lack it. */
+  readonly verified?: string;
 }
 
 /** The digests show whether a version has changed. The projection explains how. */
@@ -73,14 +76,16 @@ export function lockPathOf(schema: string): string {
  * helps to read a lock whose keys a formatter has sorted.
  */
 export function parseLock(text: string, protocol: string, document?: SchemaDocument): Lock {
-  const { lock: format, changes, ...lock } = parseShape(text);
+  const { lock: format, changes, verified, ...lock } = parseShape(text);
   if (lock.protocol !== protocol) {
     throw new LockError(
       `it belongs to the protocol ${lock.protocol}, but the schema is ${protocol}; do not rename the protocol in either`,
     );
   }
+  // Verifying a version means lowering it. After any edit that is done again, to find the version and explain the problem.
+  const isVerified = verified !== undefined && verified === digestOfVersions(lock.versions);
   const versions = Object.entries(lock.versions).map(([number, locked]) => {
-    const version = upToDate(number, checkedVersion(number, locked, format, document));
+    const version = upToDate(number, isVerified ? locked : checkedVersion(number, locked, format, document));
     checkTakenHas(lock.taken, number, version.projection);
     return [number, version] as const;
   });
@@ -124,12 +129,19 @@ export function lockText({ protocol, versions, taken, records }: Lock): string {
       withoutUndefined({ wire, accept, source, allowed, examples, units, firstTags, maxSize, projection }),
     ];
   });
-  const format = Object.values(versions).some(needsNewestFormat) ? FORMAT : 4;
-  const file = withoutUndefined({ lock: format, protocol, versions: Object.fromEntries(entries), taken, records });
+  const written = Object.fromEntries(entries);
+  const verified = entries.length > UNVERIFIED_VERSIONS_MAX ? digestOfVersions(written) : undefined;
+  const format = verified !== undefined || Object.values(versions).some(needsNewestFormat) ? FORMAT : 4;
+  const file = withoutUndefined({ lock: format, protocol, verified, versions: written, taken, records });
   return `${jsonLines(file, 160)}\n`;
 }
 
-/** Format 5 adds `maxSize`, and keys to flows. A lock without them keeps format 4, so that earlier releases can still read it. */
+/** It depends on the order of keys, as the digests of a version can. */
+function digestOfVersions(versions: Lock["versions"]): string {
+  return `sha256:${hash("sha256", JSON.stringify(versions))}`;
+}
+
+/** Format 5 adds `verified`, `maxSize`, and keys to flows. A lock without them keeps format 4, so that earlier releases can still read it. */
 function needsNewestFormat({ maxSize, projection: { flows, negotiation } }: LockedVersion): boolean {
   const hasNewKey = ({ last, more, counter, cancel, failure }: FlowProjection) =>
     [conditionOfEnding(last), more, counter, cancel, failure].some((value) => value !== undefined);
@@ -248,6 +260,9 @@ function checkTakenHas(taken: Taken, number: string, { messages, types }: Versio
 
 /** The newest format. Those before 4 are converted when they are read. */
 const FORMAT = 5;
+
+/** So few versions are quick to verify at each command, and their lock does not need format 5 for `verified`. */
+const UNVERIFIED_VERSIONS_MAX = 8;
 
 /** Explains how to merge two locks. Without the lock, removed names and tags could be used again. */
 const mergeHint =

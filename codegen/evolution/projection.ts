@@ -1,13 +1,14 @@
 import { limitsCharacters } from "../model/characters.ts";
 import { answerFamilies, askFamilies, familiesIn, type ResolvedFlow, resolvedFlows } from "../model/flow-messages.ts";
 import { type CanonicalLine, canonicalLine } from "../model/line.ts";
-import { lowerVersion } from "../model/lower.ts";
+import { lowerAll, lowerVersion } from "../model/lower.ts";
 import { lifetimeOf } from "../model/lower-parts.ts";
 import { fieldsOf, sequencesOf, typeNamed } from "../model/measure.ts";
 import type { Part, PhysicalRange, Range, SequenceStep, VersionModel } from "../model/model.ts";
 import { parsePhysicalRange, scalingOf } from "../model/scaling.ts";
 import { parseFieldType } from "../model/type-expression.ts";
 import { typeText } from "../model/type-notation.ts";
+import { unchangedAfter } from "../model/unchanged.ts";
 import {
   type Constraints,
   type ContentForm,
@@ -179,8 +180,9 @@ export function projectVersion(
   { hasOtherTags = true }: { readonly hasOtherTags?: boolean } = {},
 ): VersionProjection {
   const document = documentIn(today, number);
-  const version = new Projector(document, number, hasOtherTags ? new OtherTags(document) : undefined).version();
-  const all = () => lowerVersion(document, { number: 0, packing: "byte", doc: "" });
+  const otherTags = hasOtherTags ? new OtherTags(document) : undefined;
+  const version = new Projector(document, versionOf(today, number), otherTags).version();
+  const all = () => lowerAll(document);
   return { ...version, ...projectService(document, number, version, all) };
 }
 
@@ -192,11 +194,11 @@ class Projector {
   readonly #version: VersionModel;
   readonly #otherTags: OtherTags | undefined;
 
-  constructor(document: SchemaDocument, number: number, otherTags: OtherTags | undefined) {
+  constructor(document: SchemaDocument, version: VersionModel, otherTags: OtherTags | undefined) {
     this.#otherTags = otherTags;
     this.#document = document;
-    this.#number = number;
-    this.#version = versionOf(document, number);
+    this.#number = version.number;
+    this.#version = version;
   }
 
   version(): VersionProjection {
@@ -459,8 +461,15 @@ class Projector {
 export function versionOf(document: SchemaDocument, number: number): VersionModel {
   const declared = document.versions[String(number)];
   if (declared === undefined) throw new Error(`the schema has no version ${number}`);
-  return lowerVersion(documentIn(document, number), { ...declared, number });
+  const known = loweredVersions.getOrInsertComputed(document, () => new Map());
+  return known.getOrInsertComputed(number, () => {
+    const previous = known.get(number - 1);
+    const unchanged = previous && unchangedAfter(document, previous);
+    return lowerVersion(documentIn(document, number), { ...declared, number }, unchanged);
+  });
 }
+
+const loweredVersions = new WeakMap<SchemaDocument, Map<number, VersionModel>>();
 
 function partNamed(name: string, sequence: SequenceStep | undefined): Part | undefined {
   return sequence === undefined ? undefined : fieldsOf(sequence).find((part) => part.name === name);

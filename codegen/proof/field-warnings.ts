@@ -22,8 +22,9 @@ export function fieldWarnings({ source, text, file }: ProvenSchema, model: Model
     const message = `C and Rust cannot be generated, because they call the unlisted cases of ${name} Unknown too`;
     sink.report("N002", source.key(`/types/${name}/cases/Unknown`), message, "give the case another name", "warning");
   }
+  const seen = new Set<Step>();
   for (const version of model.versions) {
-    for (const [pointer, parts, all, family] of sequencesIn(version)) {
+    for (const [pointer, parts, all, family] of sequencesIn(version, seen)) {
       const padded = paddedMessages(version, family).map(({ name }) => name);
       const ignored = ignoredOrders(all, version);
       const present = parts.filter(({ step, place }) => step.kind !== "lacking" && place !== "tail");
@@ -129,22 +130,34 @@ function impossibleTexts({ step }: Part, parts: readonly Part[], version: Versio
   });
 }
 
-/** The fields of each message, struct and case, with their pointer and the header fields that precede them. */
-function sequencesIn({
-  families,
-  types,
-}: VersionModel): readonly (readonly [string, readonly Part[], readonly Part[], Family?])[] {
+/**
+ * The fields of each message, struct and case, with their pointer and the header fields that precede them. It leaves out the
+ * steps in `seen`, and adds the others there.
+ */
+function sequencesIn(
+  { families, types }: VersionModel,
+  seen: Set<Step>,
+): readonly (readonly [string, readonly Part[], readonly Part[], Family?])[] {
+  const isNew = (step: Step) => {
+    if (seen.has(step)) return false;
+    seen.add(step);
+    return true;
+  };
   const messages = families.flatMap((family) =>
-    Array.from(frameOf(family).messages, ([name, { step, parts }]) => {
-      const all = fieldsOf({ kind: "sequence", parts });
-      return [`${child(child("/messages", family.name), name)}/fields`, fieldsOf(step), all, family] as const;
-    }),
+    [...frameOf(family).messages]
+      .filter(([, { step }]) => isNew(step))
+      .map(([name, { step, parts }]) => {
+        const all = fieldsOf({ kind: "sequence", parts });
+        return [`${child(child("/messages", family.name), name)}/fields`, fieldsOf(step), all, family] as const;
+      }),
   );
   const others = types.flatMap(({ name, step }) =>
-    sequencesOf(step).map((one) => {
-      const path = one.type === undefined ? "struct" : `cases/${one.type.name}/fields`;
-      return [`${child("/types", name)}/${path}`, fieldsOf(one), fieldsOf(one)] as const;
-    }),
+    sequencesOf(step)
+      .filter(isNew)
+      .map((one) => {
+        const path = one.type === undefined ? "struct" : `cases/${one.type.name}/fields`;
+        return [`${child("/types", name)}/${path}`, fieldsOf(one), fieldsOf(one)] as const;
+      }),
   );
   return [...messages, ...others];
 }

@@ -4,8 +4,10 @@ import { NotEncodable } from "../../interpret/number-form.ts";
 import { readFrame } from "../../interpret/read-frame.ts";
 import { jsonOfValue, type ValueRecord } from "../../interpret/value.ts";
 import { type WrittenFrame, writeFrame } from "../../interpret/write-frame.ts";
-import type { Model } from "../../model/model.ts";
+import { frameOf } from "../../model/frame.ts";
+import type { Model, Step } from "../../model/model.ts";
 import { stepSearch } from "../../model/step-search.ts";
+import { familyIn } from "../../plan/frame-parts.ts";
 import { isField, type VectorMessage, type VectorSource, vectorSource } from "./vector-source.ts";
 
 /** The example of a message with its bytes, or why it has none. All vectors of a message are variations of it. */
@@ -46,10 +48,14 @@ export interface MissingVectors {
 export function missingVectors(model: Model, functions?: OwnFunctions): readonly MissingVectors[] {
   const missing = new Map<string, MissingVectors>();
   const canTry = functions !== undefined || model.functions === undefined;
+  const tried = new Set<Step | undefined>();
   for (const version of model.versions) {
     const source = vectorSource(model, version, functions ?? {});
     for (const message of [...source.families.values()].flat()) {
       const { family, name, parts } = message;
+      const step = frameOf(familyIn(version, family)).messages.get(name)?.step;
+      if (tried.has(step)) continue;
+      tried.add(step);
       if (missing.has(`${family}.${name}`) || (!canTry && needsFunctions({ kind: "sequence", parts }, version)))
         continue;
       const example = exampleFrame(source, message);

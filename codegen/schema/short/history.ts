@@ -80,17 +80,30 @@ export function historyText(released: SchemaDocument): string {
   return `${head}\n${longText(released)}`;
 }
 
+/** Whether two histories have the same text. It does not print them, which is slow for a long history. */
+export function isSameHistory(one: SchemaDocument, other: SchemaDocument): boolean {
+  const textOf = (history: SchemaDocument) =>
+    JSON.stringify(ordered(history, []), (_, value) =>
+      // JSON has no bigints, and writes NaN, the infinities and -0 as other values.
+      typeof value === "bigint" || typeof value === "number"
+        ? [Object.is(value, -0) ? "-0" : String(value), null]
+        : value,
+    );
+  return textOf(one) === textOf(other);
+}
+
 /** Prints the long form. Each field, value and table gets one line, so that a reviewer sees what a release has changed. */
 export function longText(document: SchemaDocument): string {
-  const ordered = (value: unknown, path: readonly string[]): unknown => {
-    if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
-    const entries = inKeyOrder(path, Object.entries(value), ([key]) => key);
-    return Object.fromEntries(entries.map(([key, inner]) => [key, ordered(inner, [...path, key])]));
-  };
   return yamlText(ordered(document, []) as object, (path) => {
     const kind = definitionAt(path);
     return (kind !== undefined && !["type", "message", "case"].includes(kind)) || FLOW_KEYS.test(path.join("/"));
   });
+}
+
+function ordered(value: unknown, path: readonly string[]): unknown {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  const entries = inKeyOrder(path, Object.entries(value), ([key]) => key);
+  return Object.fromEntries(entries.map(([key, inner]) => [key, ordered(inner, [...path, key])]));
 }
 
 const FLOW_KEYS = /^(systemTables|strict|editions|shortForm\/(?!records\/)\w+\/\w+|types\/\w+\/(before|example))$/;
