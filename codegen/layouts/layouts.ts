@@ -43,6 +43,7 @@ export function frameLayoutsOf<Kind extends string>(
     records.flatMap(({ typeName, step }) => fieldsOf(step).map((part) => [`${typeName}.${part.name}`, part.earlier])),
   );
   const tables = new Map(Object.entries(model.tables ?? {}).map(([name, { message }]) => [message, name]));
+  const known = new Map<Step, readonly Value[]>();
   return model.versions.flatMap((version) =>
     families.flatMap((kind) => {
       const family = version.families.find(({ name }) => name === kind);
@@ -50,9 +51,17 @@ export function frameLayoutsOf<Kind extends string>(
       return framesOf(family).flatMap(({ ids, message, head }) => {
         const name = message.type?.name ?? "";
         const table = kind === "row" ? tables.get(name) : undefined;
-        // The paths of a row begin at its struct, not at the message that holds it.
-        const parts = message.parts.map((part) => (table && part.name === "row" ? { ...part, name: undefined } : part));
-        const values = new LayoutWriter(version, family, earlier).frame(head, { ...message, parts });
+        const writer = new LayoutWriter(version, family, earlier);
+        // The head has the number of the version, so only the rest is the same in all versions that share the message.
+        const headValues = writer.head(head);
+        const ownValues = known.getOrInsertComputed(message, () => {
+          // The paths of a row begin at its struct, not at the message that holds it.
+          const parts = message.parts.map((part) =>
+            table && part.name === "row" ? { ...part, name: undefined } : part,
+          );
+          return writer.message({ ...message, parts });
+        });
+        const values = [...headValues, ...ownValues];
         return ids.map((id) => ({ kind, id, name: table ?? name, version: version.number, values }));
       });
     }),
@@ -109,10 +118,15 @@ class LayoutWriter {
     this.#family = family;
   }
 
-  frame(head: readonly Part[], message: SequenceStep): readonly Value[] {
-    for (const { name, step, role } of head) this.#step(step, { path: `(${name ?? "head"})`, owner: "" }, role);
+  head(parts: readonly Part[]): readonly Value[] {
+    for (const { name, step, role } of parts) this.#step(step, { path: `(${name ?? "head"})`, owner: "" }, role);
+    return this.#values.splice(0);
+  }
+
+  /** Call `head` first, because the message can refer to its values. */
+  message(message: SequenceStep): readonly Value[] {
     this.#step(message, { path: "", owner: "" });
-    return this.#values;
+    return this.#values.splice(0);
   }
 
   #step(step: Step, place: Place, role?: Part["role"]): void {

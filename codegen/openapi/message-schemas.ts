@@ -171,9 +171,10 @@ function referenceTo(name: string): JsonSchema {
   return { $ref: PREFIX + name };
 }
 
-function referencesIn(value: unknown): readonly string[] {
-  if (typeof value === "string") return value.startsWith(PREFIX) ? [value.slice(PREFIX.length)] : [];
-  return typeof value === "object" && value !== null ? Object.values(value).flatMap(referencesIn) : [];
+function referencesIn(value: unknown, found: string[] = []): readonly string[] {
+  if (typeof value === "string" && value.startsWith(PREFIX)) found.push(value.slice(PREFIX.length));
+  if (typeof value === "object" && value !== null) for (const inner of Object.values(value)) referencesIn(inner, found);
+  return found;
 }
 
 const PREFIX = "#/components/schemas/";

@@ -1,7 +1,7 @@
-import { isDeepStrictEqual } from "node:util";
+import { versionOf } from "../evolution/projection.ts";
 import { isRequiredUntilRemoved } from "../json/json-shapes.ts";
 import { recordsOf } from "../json/records.ts";
-import { lowerVersion } from "../model/lower.ts";
+import { lowerAll } from "../model/lower.ts";
 import { lowerFlows } from "../model/lower-flows.ts";
 import { fieldsOf, sequencesOf } from "../model/measure.ts";
 import type { Lifetime, Model } from "../model/model.ts";
@@ -10,13 +10,13 @@ import type { SchemaDocument } from "../schema/document.ts";
 import { documentIn } from "../schema/earlier-forms.ts";
 import { withFormerNames } from "../schema/renames.ts";
 import { openApiDocument } from "./document.ts";
+import type { MessageSchemas } from "./message-schemas.ts";
 
 /** A model that has only the messages, fields and values of one version, with the names and limits of that version. */
 export function modelOfVersion(model: Model, today: SchemaDocument, number: number): Model {
   if (model.versions.length === 1 && model.retired === undefined) return model;
   const document = withFormerNames(documentIn(today, number, { isOnlyVersion: true }), number);
-  const { packing = "byte", doc = "" } = document.versions[number] ?? {};
-  const all = onlyIn(number, lowerVersion(document, { number: 0, packing: "byte", doc }));
+  const all = onlyIn(number, lowerAll(document));
   // `all` is a copy.
   for (const record of recordsOf(all))
     for (const part of fieldsOf(record.step))
@@ -24,9 +24,9 @@ export function modelOfVersion(model: Model, today: SchemaDocument, number: numb
   const own = {
     ...model,
     ...lowerFlows(document, all),
-    ...lowerService(document),
+    ...services.getOrInsertComputed(document, lowerService),
     all,
-    versions: [onlyIn(number, lowerVersion(document, { number, packing, doc }))],
+    versions: [onlyIn(number, versionOf(document, number))],
   };
   const frames = ["result", "queryResult", "workResult"].flatMap((name) => familyNamed(own, name)?.frame ?? []);
   const answers = frames.flatMap((frame) => sequencesOf(frame)).map(({ type }) => type?.name);
@@ -37,9 +37,12 @@ export function modelOfVersion(model: Model, today: SchemaDocument, number: numb
   return { ...own, flows: Object.fromEntries(flows) };
 }
 
+/** Versions without a rename or another form between them have the same document. */
+const services = new WeakMap<SchemaDocument, ReturnType<typeof lowerService>>();
+
 /** The OpenAPI document of a model from `modelOfVersion`, as JSON has it. Its paths do not name the version yet. */
-export function openApiOfVersion(own: Model): VersionDocument {
-  const document: VersionDocument = JSON.parse(JSON.stringify(openApiDocument(own, callsOf(own))));
+export function openApiOfVersion(own: Model, schemas?: MessageSchemas): VersionDocument {
+  const document: VersionDocument = JSON.parse(JSON.stringify(openApiDocument(own, callsOf(own), schemas)));
   const { responses } = document.components;
   const description = "This version is retired, or cannot represent the answer.";
   responses["VersionTooOld"] = { ...responses["BadRequest"], description };
@@ -59,13 +62,21 @@ export function patchBetween(
   to: unknown,
   path: readonly string[] = [],
 ): readonly (readonly unknown[])[] {
-  if (isDeepStrictEqual(from, to)) return [];
+  if (isEqual(from, to)) return [];
   if (to === undefined) return [[path]];
   const isAlike = Array.isArray(from) ? Array.isArray(to) && from.length === to.length : !Array.isArray(to);
   if (!isObject(from) || !isObject(to) || !isAlike) return [[path, to]];
   const keys = new Set([...Object.keys(from), ...Object.keys(to)]);
   const own = (object: object, key: string) => Object.getOwnPropertyDescriptor(object, key)?.value;
   return [...keys].flatMap((key) => patchBetween(own(from, key), own(to, key), [...path, key]));
+}
+
+/** Compares JSON values, several times faster than `isDeepStrictEqual`. */
+function isEqual(one: unknown, other: unknown): boolean {
+  if (!isObject(one) || !isObject(other)) return one === other;
+  const keys = Object.keys(one);
+  if (Array.isArray(one) !== Array.isArray(other) || keys.length !== Object.keys(other).length) return false;
+  return keys.every((key) => Object.hasOwn(other, key) && isEqual(Reflect.get(one, key), Reflect.get(other, key)));
 }
 
 function isObject(value: unknown): value is object {

@@ -9,7 +9,7 @@ import { headerOf, wireNumberOf } from "../plan/frame-header.ts";
 import { bodyIn, familyIn } from "../plan/frame-parts.ts";
 import { checkedBits, type FrameMarker, frameMarker, unlistedOf } from "./frame-marker.ts";
 import { assemble, type Block, type Instruction, merged, only, registersIn, switchOn } from "./instructions.ts";
-import { type References, referencesIn } from "./references.ts";
+import { needsSurroundings, type References, referencesIn } from "./references.ts";
 import { refusal } from "./scalar-blocks.ts";
 import { NoEnd, ValueBlocks } from "./value-blocks.ts";
 
@@ -58,10 +58,10 @@ export function frameEnd(model: Model, family: Family): FrameEnd | { readonly re
 
 /** If the header has the length, these also cut a frame with an unknown version or tag, so that a reader can skip it. */
 function instructionsOf(model: Model, family: Family): readonly Instruction[] {
-  const routines = new Map<string, Block>();
+  const planned: Planned = { routines: new Map(), messages: new Map() };
   const { magic, version: number, size } = headerOf(model);
   const signature: Block = [{ op: "expect", bytes: magic, code: "ERR_WIRE_BAD_SIGNATURE", path: "frame.signature" }];
-  const bodyOf = (version: VersionModel) => versionBlock(version, family, size, routines);
+  const bodyOf = (version: VersionModel) => versionBlock(version, family, size, planned);
   const byVersion = (back: Block) => {
     const numbers = model.versions.map(wireNumberOf).join(", ");
     const unknown = refusal("ERR_WIRE_UNSUPPORTED_VERSION", "frame.version", `is {}, expected ${numbers}`);
@@ -73,7 +73,7 @@ function instructionsOf(model: Model, family: Family): readonly Instruction[] {
   if (place !== undefined) body = lengthOfAnyFrame(model, family) ?? lookingAhead(place, byVersion);
   else if (number === undefined) body = model.versions.slice(-1).flatMap(bodyOf);
   else body = [{ op: "read", bits: number.bits, isSigned: false, order: number.order }, ...byVersion([])];
-  return assemble([...(magic.length === 0 ? [] : signature), ...body], routines);
+  return assemble([...(magic.length === 0 ? [] : signature), ...body], planned.routines);
 }
 
 /** Reads the `version<T>` of a header. Each case of `choose` first returns to the start of the frame. */
@@ -88,13 +88,18 @@ function lookingAhead({ offset, word, shift, bits }: VersionPlace, choose: (back
 
 /** The instructions up to the header's length, if they are the same for all messages of all versions. */
 function lengthOfAnyFrame(model: Model, family: Family): Block | undefined {
+  const isLength = ({ role, place }: Part) => role?.kind === "length" && place === "head";
+  if (
+    !frameOf(family)
+      .messages.values()
+      .some(({ parts }) => parts.some(isLength))
+  )
+    return undefined;
   const blocks = model.versions.flatMap((version) => {
     const { header, messages } = frameOf(familyIn(version, family.name));
     const values = new ValueBlocks(version, { texts: new Map(), toParts: new Map() }, new Map());
     return Array.from(messages.values(), ({ parts }): Block | undefined => {
-      const index = parts.findIndex(
-        ({ role, place, step }) => role?.kind === "length" && place === "head" && step.kind !== "lacking",
-      );
+      const index = parts.findIndex((part) => isLength(part) && part.step.kind !== "lacking");
       const before = parts.slice(0, index);
       if (index === -1 || fixedBits({ kind: "sequence", parts: before }, version) === undefined) return undefined;
       const pass = (part: Part): Block =>
@@ -115,14 +120,25 @@ export function familiesWithEnds(model: Model): readonly { readonly family: Fami
   });
 }
 
-/** Plans twice, because only the first plan shows which referenced parts must be read before the end is known. */
-function versionBlock(version: VersionModel, family: Family, headerSize: number, routines: Map<string, Block>): Block {
-  const plan = (references: References, into: Map<string, Block>) =>
-    new FrameBlocks(version, family, new ValueBlocks(version, references, into)).frame(headerSize);
-  const references = referencesIn(bodyIn(version, family), version);
+/** The blocks that the versions of a family have in common. */
+interface Planned {
+  readonly routines: Map<string, Block>;
+  readonly messages: Map<Step, Block>;
+}
+
+function versionBlock(version: VersionModel, family: Family, headerSize: number, planned: Planned): Block {
+  const plan = (references: References, routines: Map<string, Block>, messages?: Planned["messages"]) =>
+    new FrameBlocks(version, family, new ValueBlocks(version, references, routines), messages).frame(headerSize);
+  const body = bodyIn(version, family);
+  if (!needsSurroundings(body, version))
+    return plan({ texts: new Map(), toParts: new Map() }, planned.routines, planned.messages);
+
+  // This plans twice, because only the first plan shows which referenced parts must be read before the end is known.
+  const references = referencesIn(body, version);
   const trial = new Map<string, Block>();
   const loaded = new Set([plan(references, trial), ...trial.values()].flatMap((block) => registersIn(block, "load")));
-  return plan({ ...references, texts: new Map([...references.texts].filter(([name]) => loaded.has(name))) }, routines);
+  const texts = new Map([...references.texts].filter(([name]) => loaded.has(name)));
+  return plan({ ...references, texts }, planned.routines);
 }
 
 /** The frames of one version, after magic and version. */
@@ -130,8 +146,10 @@ class FrameBlocks {
   readonly #version: VersionModel;
   readonly #family: Family;
   readonly #values: ValueBlocks;
+  readonly #known: Planned["messages"];
 
-  constructor(version: VersionModel, family: Family, values: ValueBlocks) {
+  constructor(version: VersionModel, family: Family, values: ValueBlocks, known: Planned["messages"] = new Map()) {
+    this.#known = known;
     this.#version = version;
     this.#family = family;
     this.#values = values;
@@ -175,7 +193,9 @@ class FrameBlocks {
 
   #messages(choice: ChoiceStep, hasLength: boolean): Block {
     const bodyOf = (step: Step) =>
-      step.kind === "sequence" ? this.#parts(step.parts, step.type?.name ?? "", hasLength) : [];
+      this.#known.getOrInsertComputed(step, () =>
+        step.kind === "sequence" ? this.#parts(step.parts, step.type?.name ?? "", hasLength) : [],
+      );
     const path = `frame.${choice.by.kind === "prefix" ? choice.by.name : ""}`;
     const refused = (shown: string) => [
       refusal("ERR_WIRE_UNKNOWN_DISCRIMINATOR", path, `${shown} no ${this.#family.typeName}`),

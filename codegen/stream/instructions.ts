@@ -99,6 +99,8 @@ class Assembler {
   readonly code: Instruction[] = [];
   readonly calls: { readonly name: string; readonly at: number }[] = [];
   readonly #registers = new Map<string, number>();
+  /** Where each case starts that ends its frame or routine. Equal cases, as of one message in many versions, share their code. */
+  readonly #finalCases = new Map<string, number>();
 
   /** `last` follows the block. The cases of a final switch each get their own copy of it, which saves a jump. */
   block(block: Block, last?: "end" | "return"): void {
@@ -134,6 +136,10 @@ class Assembler {
     const jumps: number[] = [];
     const starts = bodies.map((body, index) => {
       const start = code.length;
+      // The default case must follow its branch.
+      const isShareable = last !== undefined && index > 0;
+      const shared = isShareable ? this.#finalCases.getOrInsert(`${last} ${JSON.stringify(body)}`, start) : start;
+      if (shared !== start) return shared;
       this.block(body, last);
       const goesOn = last === undefined && body.at(-1)?.op !== "refuse" && index < bodies.length - 1;
       if (goesOn) jumps.push(code.push(placeholder) - 1);

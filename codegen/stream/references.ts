@@ -1,7 +1,7 @@
 import type { Values } from "../model/conditions.ts";
 import { fieldsOf, typeNamed } from "../model/measure.ts";
 import type { Decider, Part, Step, VersionModel } from "../model/model.ts";
-import { stepsIn } from "../model/step-search.ts";
+import { stepSearch, stepsIn } from "../model/step-search.ts";
 
 /** What later parts need of earlier ones. */
 export interface References {
@@ -30,6 +30,11 @@ export function referencesIn(frame: Step, version: VersionModel): References {
   }
   return { texts, toParts };
 }
+
+/** Whether the instructions for a step can depend on the steps around it, by a reference or by its place within a byte. */
+export const needsSurroundings: ReturnType<typeof stepSearch> = stepSearch(
+  (step) => usesOf(step).length > 0 || (step.kind === "number" && step.bits % 8 !== 0),
+);
 
 /** The name of a part, or those of its fields if it is an inlined struct. */
 export function namesOf(part: Part): readonly (string | undefined)[] {

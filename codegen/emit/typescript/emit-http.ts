@@ -23,16 +23,10 @@ export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaD
   });
   const answers = ["result", "queryResult"].flatMap((name) => familyNamed(model, name) ?? []);
   const writers = printJsonWriters(model, answers);
-  const usual = urlFields(model);
-  const openApi = JSON.stringify(openApiDocument(model, calls));
-  const versions = model.versions.map(({ number }) => {
-    const own = modelOfVersion(model, schema, number);
-    const patch = patchBetween(JSON.parse(openApi), openApiOfVersion(own));
-    const other = Object.entries(urlFields(own, (name) => todaysQuery(model, name))).filter(
-      ([key, fields]) => !isDeepStrictEqual(fields, Reflect.get(usual, key)),
-    );
-    return `    ${number}: ${JSON.stringify({ openApiPatch: JSON.stringify(patch), ...Object.fromEntries(other) })},`;
-  });
+  const schemas = new MessageSchemas(model, calls);
+  const usual = urlFields(model, schemas);
+  const openApi = JSON.stringify(openApiDocument(model, calls, schemas));
+  const versions = versionLines(model, schema, openApi, usual);
   const byQuery = (fields: object) =>
     Object.entries(fields).map(([name, own]) => `    ${name}: ${JSON.stringify(own)},`);
   const statements = [
@@ -52,7 +46,7 @@ export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaD
     "  readonly listFields: Readonly<Record<string, readonly { name: string; hasTexts: boolean; isRequired: boolean }[]>>;",
     "  readonly openApi: string;",
     "  readonly versions?: Readonly<",
-    '    Record<number, { openApiPatch: string } & Partial<Pick<typeof api, "textFields" | "listFields">>>',
+    '    Record<number, { openApiPatch: string; openApiBase?: number } & Partial<Pick<typeof api, "textFields" | "listFields">>>',
     "  >;",
     "  readonly unversionedRisks?: readonly string[];",
     "} = {",
@@ -84,18 +78,37 @@ export function emitHttp(model: Model, options: GenerateOptions, schema: SchemaD
   return [{ name: "http.ts", text: printSourceFile(statements, options) }];
 }
 
+/** The entries of `api.versions`. Each document is a patch of the next one, so that a change is printed once. */
+function versionLines(model: Model, schema: SchemaDocument, openApi: string, usual: UrlFields): readonly string[] {
+  const versions = model.versions.map(({ number }) => {
+    const own = modelOfVersion(model, schema, number);
+    const schemas = new MessageSchemas(own, callsOf(own));
+    const otherFields = Object.entries(urlFields(own, schemas, (name) => todaysQuery(model, name))).filter(
+      ([key, fields]) => !isDeepStrictEqual(fields, Reflect.get(usual, key)),
+    );
+    return { number, otherFields, document: openApiOfVersion(own, schemas) };
+  });
+  return versions.map(({ number, otherFields, document }, index) => {
+    const next = versions[index + 1];
+    const openApiPatch = JSON.stringify(patchBetween(next?.document ?? JSON.parse(openApi), document));
+    const entry = { openApiPatch, openApiBase: next?.number, ...Object.fromEntries(otherFields) };
+    return `    ${number}: ${JSON.stringify(entry)},`;
+  });
+}
+
 function todaysQuery({ formerNames }: Model, name: string): string {
   const renamed = Object.entries(formerNames?.["query"] ?? {});
   return renamed.find(([, names]) => names.some((one) => one.name === name))?.[0] ?? name;
 }
 
 /** For each query, the fields whose values a URL writes in a special way. */
-function urlFields(
-  model: Model,
-  nameOf = (name: string) => name,
-): { readonly textFields: object; readonly listFields: object } {
+interface UrlFields {
+  readonly textFields: object;
+  readonly listFields: object;
+}
+
+function urlFields(model: Model, schemas: MessageSchemas, nameOf = (name: string) => name): UrlFields {
   const calls = callsOf(model);
-  const schemas = new MessageSchemas(model, calls);
   const byQuery = (of: (fields: readonly UrlField[]) => unknown) =>
     Object.fromEntries(
       calls.filter(({ kind }) => kind === "query").map(({ ask }) => [nameOf(ask.name), of(urlFieldsOf(schemas, ask))]),

@@ -25,8 +25,10 @@ export interface ApiDefinition {
 }
 
 export interface ApiVersion {
-  /** Turns `openApi` into the version's document. It is JSON: a list of paths, each with its new value, or with none to delete it. */
+  /** Turns its base into the version's document. It is JSON: a list of paths, each with its new value, or with none to delete it. */
   readonly openApiPatch: string;
+  /** The version whose document is the base of the patch. By default the base is `openApi`. */
+  readonly openApiBase?: number;
   readonly textFields?: ApiDefinition["textFields"];
   readonly listFields?: Readonly<Record<string, readonly ListField[]>>;
 }

@@ -19,11 +19,16 @@ export class OpenApiDocuments {
     return bytes;
   }
 
+  /** The edits that turn `api.openApi` into the document of a version. */
+  #editsFor(version: number | undefined): readonly (readonly [path: string[], value?: unknown])[] {
+    const own = version === undefined ? undefined : this.#options.api.versions?.[version];
+    return own === undefined ? [] : [...this.#editsFor(own.openApiBase), ...JSON.parse(own.openApiPatch)];
+  }
+
   #document(named: number | undefined): object {
     const { api, basePath, user, jsonVersion } = this.#options;
     const document = JSON.parse(api.openApi);
-    const patch = api.versions?.[named ?? jsonVersion ?? 0]?.openApiPatch ?? "[]";
-    for (const [path, ...value] of JSON.parse(patch) as [string[], unknown?][]) {
+    for (const [path, ...value] of this.#editsFor(named ?? jsonVersion)) {
       const parent = path.slice(0, -1).reduce((outer, key) => outer[key], document);
       if (value.length === 0) delete parent[path.at(-1) ?? ""];
       else parent[path.at(-1) ?? ""] = value[0];

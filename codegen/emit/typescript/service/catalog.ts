@@ -1,6 +1,6 @@
 import { annotatedShapes } from "../../../json/annotated-shapes.ts";
 import { jsonShapes, type Shape } from "../../../json/json-shapes.ts";
-import { frameLayoutsOf, layoutsOf, storedFamilies } from "../../../layouts/layouts.ts";
+import { frameLayoutsOf, type Layout, layoutsOf, storedFamilies } from "../../../layouts/layouts.ts";
 import type { Model } from "../../../model/model.ts";
 import { familyNamed } from "../../../model/service-model.ts";
 import { claimsFamily } from "../../../schema/caller-claims.ts";
@@ -9,7 +9,6 @@ import { storedSchemaText } from "../../../schema/stored-schema.ts";
 
 /** Declares the constant `catalog`, which has the shape of `ServiceCatalog` in hawser/service. */
 export function catalogDeclaration(model: Model, document: SchemaDocument): string {
-  const lines = (layouts: readonly object[]) => layouts.map((layout) => `    ${JSON.stringify(layout)},\n`).join("");
   const commands = frameLayoutsOf(model, ["command"]).map(({ kind, ...layout }) => layout);
   const renames = document.shortForm && renamesIn(model, document.shortForm);
   return `const catalog: {
@@ -31,12 +30,40 @@ export function catalogDeclaration(model: Model, document: SchemaDocument): stri
 } = {
   schema: ${JSON.stringify(storedSchemaText(document))},
   json: ${JSON.stringify(JSON.stringify(storedShapes(model, document)))},
-  layouts: [
-${lines(layoutsOf(model))}  ],
-  commands: [
-${lines(commands)}  ],${renames ? `\n  renames: ${JSON.stringify(renames)},` : ""}
-};`;
+  layouts: ${layoutsText("layouts", layoutsOf(model))},
+  commands: ${layoutsText("commands", commands)},${renames ? `\n  renames: ${JSON.stringify(renames)},` : ""}
+};
+
+${IN_VERSIONS}`;
 }
+
+/** An expression for a list of layouts. It has each layout once, with all versions that share it. */
+function layoutsText(key: "layouts" | "commands", layouts: readonly Omit<Layout, "kind">[]): string {
+  const byMessage = Map.groupBy(layouts, ({ id, name }) => `${id} ${name}`);
+  const byContent = Map.groupBy([...byMessage.values()].flat(), ({ version, ...layout }) => {
+    const withoutNumber = (form: string) => form.replace(new RegExp(` = ${version}$`), " = ");
+    const values = layout.values.map(([path, form]) => [path, path === "(version)" ? withoutNumber(form) : form]);
+    return JSON.stringify({ ...layout, values });
+  });
+  const lines = Array.from(
+    byContent,
+    ([content, same]) => `    [${content}, [${same.map(({ version }) => version)}]],\n`,
+  );
+  return `inVersions<Omit<(typeof catalog)["${key}"][number], "version">>([\n${lines.join("")}  ])`;
+}
+
+const IN_VERSIONS = `/** Repeats each layout for its versions. A form that ends in " = " gets the number of the version. */
+function inVersions<Layout extends { readonly values: readonly (readonly [path: string, form: string])[] }>(
+  layouts: readonly (readonly [Layout, readonly number[]])[],
+): (Layout & { readonly version: number })[] {
+  const all = layouts.flatMap(([layout, versions]) =>
+    versions.map((version) => {
+      const values = layout.values.map((value) => (value[1].endsWith(" = ") ? [value[0], value[1] + version] : value));
+      return { ...layout, version, values };
+    }),
+  );
+  return all.sort((one, other) => one.version - other.version);
+}`;
 
 function renamesIn(model: Model, { formerNames = {} }: ShortFormRecord): readonly (readonly string[])[] {
   const fields = Object.values(jsonShapes(model)).flatMap((shape) => (shape.kind === "record" ? shape.fields : []));

@@ -1,10 +1,27 @@
+import { frameOf } from "../../../model/frame.ts";
 import type { Case, Model, NumberName, Part, Step, VersionModel } from "../../../model/model.ts";
+import { stepSearch } from "../../../model/step-search.ts";
+import { familyIn } from "../../../plan/frame-parts.ts";
 
 /** The versions in which one of these messages may have other bytes than in the version before, apart from the version's number. */
 export function changedIn({ versions }: Model, family: string, messages: readonly string[]): readonly number[] {
-  const layouts = versions.map((version) => layoutOf(version, family, messages));
-  return versions.filter((_, at) => at > 0 && layouts[at] !== layouts[at - 1]).map(({ number }) => number);
+  const stepsIn = (version: VersionModel) =>
+    messages.map((name) => frameOf(familyIn(version, family)).messages.get(name)?.step);
+  const first = versions.findIndex((version) => stepsIn(version).some((step) => step !== undefined));
+  const changes = versions.filter((version, at) => {
+    const previous = versions[at - 1];
+    if (previous === undefined || at < first) return false;
+    const [before, after] = [stepsIn(previous), stepsIn(version)];
+    const isShared = after.every((step, index) => step === before[index] && !(step && hasChecksum(step, version)));
+    if (isShared && after.some((step) => step !== undefined)) return false;
+    return layoutOf(previous, family, messages) !== layoutOf(version, family, messages);
+  });
+  return changes.map(({ number }) => number);
 }
+
+const hasChecksum = stepSearch(
+  (step) => step.kind === "sequence" && step.parts.some(({ role }) => role?.kind === "check"),
+);
 
 /** The versions that only add fields, enum values or cases to these messages. Each can encode all messages of the version before. */
 export function extendedIn(model: Model, family: string, messages: readonly string[]): readonly number[] {

@@ -1,5 +1,5 @@
 import { commentText } from "../../../model/documentation.ts";
-import { lowerVersion } from "../../../model/lower.ts";
+import { lowerAll } from "../../../model/lower.ts";
 import type { Lifetime } from "../../../model/model.ts";
 import { isRecursive } from "../../../model/recursion.ts";
 import { type Declaration, type RecordDeclaration, shapesOf } from "../../../plan/shapes.ts";
@@ -15,7 +15,7 @@ import { replacedValues } from "./conversions.ts";
  */
 export function releaseTypes(document: SchemaDocument, release: number, isOnlyRows = false): readonly string[] {
   const forms = documentIn(document, release, { keepsNames: true, isOnlyVersion: true });
-  const all = lowerVersion(forms, { number: 0, packing: "byte", doc: "" });
+  const all = lowerAll(forms);
   const useOf = usesInAllTables(document);
   const replaced = replacedValues(document);
   const has = ({ since, removed = Infinity }: Lifetime) => since <= release && release < removed;
