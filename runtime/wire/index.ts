@@ -6,6 +6,7 @@ export * from "./addresses.ts";
 export * from "./bit-packing.ts";
 export * from "./checksums.ts";
 export * from "./crc32.ts";
+export * from "./described-codec.ts";
 export type { EncodedFrame } from "./encoded-frame.ts";
 export * from "./encodings.ts";
 export * from "./ends.ts";

@@ -182,7 +182,7 @@ export function except<Value>(form: Form<Value>, other: Value): Form<Value> {
   });
 }
 
-function checked<Value>(form: Form<Value>, check: (at: number, value: Value) => void): Form<Value> {
+export function checked<Value>(form: Form<Value>, check: (at: number, value: Value) => void): Form<Value> {
   return {
     read(frame) {
       const { at } = frame;
@@ -398,23 +398,24 @@ export function struct<Value extends object>(fields: Fields, type?: string): For
 }
 
 /** One of several objects, each with its tag and its fields. The property `type` says which. */
-export function union<Value extends Tagged>(type: string, cases: Cases): Form<Value> {
-  return tagged(type, cases, "", () => "");
+export function union<Value extends Tagged>(type: string, cases: Cases, tag: Form<number> = u8): Form<Value> {
+  return tagged(type, cases, tag, "", () => "");
 }
 
 /** The messages of a family. Errors name the message. */
-export function messages<Value extends Tagged>(type: string, cases: Cases): Form<Value> {
-  return tagged(type, cases, ".tag", (name) => name);
+export function messages<Value extends Tagged>(type: string, cases: Cases, tag: Form<number> = u8): Form<Value> {
+  return tagged(type, cases, tag, ".tag", (name) => name);
 }
 
 function tagged<Value extends Tagged>(
   type: string,
   cases: Cases,
+  tagForm: Form<number>,
   tagPath: string,
   pathOf: (name: string) => string,
 ): Form<Value> {
   const tags = names(
-    u8,
+    tagForm,
     type,
     mapped(cases, ([tag]) => tag),
   );
@@ -445,9 +446,11 @@ function mapped<From, To>(
   return Object.fromEntries(Object.entries(from).map(([name, value]) => [name, map(value, name)]));
 }
 
-/** The frames of a family of messages: a magic text, one byte for the version, and a message of that version. */
+/** The frames of a family of messages: a magic text, the version, and a message of that version. */
 export interface Frames<Message> {
   readonly magic: string;
+  /** By default one byte. */
+  readonly version?: Form<number>;
   readonly versions: Readonly<Record<number, Form<Message>>>;
 }
 
@@ -455,7 +458,8 @@ export function encode<Message>(frames: Frames<Message>, message: Message, versi
   const frame = new Frame(new Uint8Array(FRAME_BYTES), Infinity);
   const form = formIn(frames, version, "version");
   frame.version = version;
-  for (const byte of [...encoder.encode(frames.magic), version]) u8.write(frame, byte);
+  for (const byte of encoder.encode(frames.magic)) u8.write(frame, byte);
+  (frames.version ?? u8).write(frame, version);
   form.write(frame, message);
   return frame.bytes.subarray(0, frame.at);
 }
@@ -469,7 +473,7 @@ export function decode<Version extends number, Message extends Tagged>(
   const frame = new Frame(bytes, bytes.length);
   try {
     inside(".signature", () => readMagic(frame, frames.magic));
-    const version = inside(".version", () => u8.read(frame)) as Version;
+    const version = inside(".version", () => (frames.version ?? u8).read(frame)) as Version;
     const message = formIn(frames, version, ".version").read(frame);
     if (isComplete && frame.at < frame.end) throw trailingBytes(message.type, frame.at, frame.end);
     return { version, message };

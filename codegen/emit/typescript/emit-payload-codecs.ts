@@ -30,8 +30,27 @@ export function payloadCodecs(
       hasVersion,
     ),
   );
+  const serverMembers = model.all.families.flatMap((family) => {
+    const part = serverParts[family.name];
+    if (part === undefined) return [];
+    if (part === "both") return codecMember(family, hasVersion);
+    return partMember(
+      family,
+      part === "encode" ? encodeMember(family, hasVersion) : decodeMember(family, hasVersion, decodedType),
+    );
+  });
+  const server = serverMembers.length === 0 ? [] : [declaration("serverCodec", SERVER_DOC, serverMembers, hasVersion)];
+  return [...families, ...clientCodecLines(model, document, decodedType), ...server];
+}
+
+/** Declares `clientCodec`. It calls the functions that encode and decode each family. */
+export function clientCodecLines(
+  model: Model,
+  document: SchemaDocument | undefined,
+  decodedType: (name: string) => string,
+): readonly string[] {
+  const hasVersion = isVersioned(model);
   const calls = callsOf(model);
-  const newest = model.versions.at(-1)?.number;
   const gaps = serviceOf(model) && new VersionGaps(model, document);
   // In the long form the author has chosen the default of a removed field, and released workers answer with it.
   const shortFormGaps = document?.shortForm && gaps;
@@ -40,29 +59,18 @@ export function payloadCodecs(
   const tables = checked.map(
     (family) => `\nconst ${family.name}Fields: wire.KnownFields = ${jsonLines(knownFields(model, family), 120)};`,
   );
-  const sessions = sides.flatMap(({ name, doc, parts }) => {
-    const members = model.all.families.flatMap((family) => {
-      const part = parts[family.name];
-      if (part === undefined) return [];
-      if (part === "both") return [codecMember(family, hasVersion)];
-      const main =
-        part === "encode"
-          ? encodeMember(family, hasVersion, name === "clientCodec" && checked.includes(family))
-          : decodeMember(
-              family,
-              hasVersion,
-              decodedType,
-              name === "clientCodec" ? shortFormGaps?.usableSince(family.name) : {},
-            );
-      if (name === "serverCodec") return [partMember(family, main)];
-      const extras = [...versionMembers(family, model, gaps), ...workMembers(family, model, shortFormGaps)];
-      return [partMember(family, main, extras, answerTypes(family, calls))];
-    });
-    return members.length === 0
-      ? []
-      : [declaration(name, doc, members, hasVersion, name === "clientCodec" ? newest : undefined)];
+  const members = model.all.families.flatMap((family) => {
+    const part = clientParts[family.name];
+    if (part === undefined) return [];
+    const main =
+      part === "encode"
+        ? encodeMember(family, hasVersion, checked.includes(family))
+        : decodeMember(family, hasVersion, decodedType, shortFormGaps?.usableSince(family.name));
+    const extras = [...versionMembers(family, model, gaps), ...workMembers(family, model, shortFormGaps)];
+    return partMember(family, main, extras, answerTypes(family, calls));
   });
-  return [...families, ...tables, ...sessions];
+  if (members.length === 0) return [];
+  return [...tables, declaration("clientCodec", CLIENT_DOC, members, hasVersion, model.versions.at(-1)?.number)];
 }
 
 const SENT_FAMILIES = ["command", "query", "workResult"];
@@ -152,7 +160,7 @@ function versionMembers(
   const hasVersion = isVersioned(model);
   // The newest version keeps its digests when it is frozen, so that freezing changes no code.
   const changing = model.versions.filter((version) => version.isDraft || version === model.versions.at(-1));
-  const all = layoutDigests(model, name);
+  const all = layoutDigests({ ...model, versions: changing }, name);
   const layouts = changing.map((version) => {
     const digests = all.filter((one) => one.version === version.number).map((one) => `${one.name}: ${one.digest}`);
     return `${model.versions.length > 1 ? `version === ${version.number} ? ` : ""}{ ${digests.join(", ")} }`;
@@ -266,40 +274,30 @@ function indented(lines: readonly string[], indentation: string): string {
   return lines.map((line) => indentation + line).join("\n");
 }
 
-/** The directions that one side needs for a kind of payload. */
-type Part = "encode" | "decode" | "both";
+/** The direction that a client needs for each family, by the names of the parts in `ClientCodec`. */
+export const clientParts: Readonly<Record<string, "encode" | "decode">> = {
+  command: "encode",
+  result: "decode",
+  query: "encode",
+  queryResult: "decode",
+  serverRequest: "decode",
+  work: "decode",
+  workResult: "encode",
+};
 
-/** The families in the codec of each side, by the names of their parts in `ClientCodec` and `StateMachineCodec`. */
-const sides: readonly {
-  readonly name: string;
-  readonly doc: string;
-  readonly parts: Readonly<Record<string, Part>>;
-}[] = [
-  {
-    name: "clientCodec",
-    doc: "For clients: `connect({ members, codec: clientCodec })` takes and gives these messages in the place of bytes.",
-    parts: {
-      command: "encode",
-      result: "decode",
-      query: "encode",
-      queryResult: "decode",
-      serverRequest: "decode",
-      work: "decode",
-      workResult: "encode",
-    },
-  },
-  {
-    name: "serverCodec",
-    doc: "For servers: `typed(serverCodec, stateMachine)` lets a state machine take and give these messages in the place of bytes.",
-    parts: {
-      command: "decode",
-      result: "encode",
-      query: "decode",
-      queryResult: "encode",
-      serverRequest: "encode",
-      work: "both",
-      workResult: "decode",
-      snapshot: "both",
-    },
-  },
-];
+/** The same for a server, by the names in `StateMachineCodec`. */
+const serverParts: Readonly<Record<string, "encode" | "decode" | "both">> = {
+  command: "decode",
+  result: "encode",
+  query: "decode",
+  queryResult: "encode",
+  serverRequest: "encode",
+  work: "both",
+  workResult: "decode",
+  snapshot: "both",
+};
+
+const CLIENT_DOC =
+  "For clients: `connect({ members, codec: clientCodec })` takes and gives these messages in the place of bytes.";
+const SERVER_DOC =
+  "For servers: `typed(serverCodec, stateMachine)` lets a state machine take and give these messages in the place of bytes.";
