@@ -135,25 +135,25 @@ function writeClientFrame(target: wire.Slab, message: ClientMessage, version: Pr
     let end: number;
     switch (version) {
       case 1:
-        end = writeClientMessageV1(target, message);
+        end = writeClientMessageV1(target, message, 1);
         break;
       case 2:
-        end = writeClientMessageV2(target, message);
+        end = writeClientMessageV2(target, message, 2);
         break;
       case 3:
-        end = writeClientMessageV3(target, message);
+        end = writeClientMessageV3(target, message, 3);
         break;
       case 4:
-        end = writeClientMessageV4(target, message);
+        end = writeClientMessageV4(target, message, 4);
         break;
       case 5:
-        end = writeClientMessageV5(target, message);
+        end = writeClientMessageV5(target, message, 5);
         break;
       case 6:
-        end = writeClientMessageV6(target, message);
+        end = writeClientMessageV6(target, message, 6);
         break;
       case 7:
-        end = writeClientMessageV7(target, message);
+        end = writeClientMessageV7(target, message, 7);
         break;
       default:
         throw wire.unsupportedVersion("version", target.used, version, "1, 2, 3, 4, 5, 6, 7");
@@ -165,33 +165,33 @@ function writeClientFrame(target: wire.Slab, message: ClientMessage, version: Pr
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeClientMessageV1(target: wire.Slab, message: ClientMessage): number {
+function writeClientMessageV1(target: wire.Slab, message: ClientMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      start = beginFrame(target, 1, 1, 15 + sizeMaxCapabilities(message.capabilities));
+      start = beginFrame(target, version, 1, 15 + sizeMaxCapabilities(message.capabilities));
       return writeCreateSessionV1(target, start, message);
     case "ContinueSession":
-      start = beginFrame(target, 1, 2, 16 + wire.stringSizeMax(message.sessionId));
+      start = beginFrame(target, version, 2, 16 + wire.stringSizeMax(message.sessionId));
       return writeContinueSessionV1(target, start, message);
     case "KeepAlive":
-      start = beginFrame(target, 1, 3, 15);
+      start = beginFrame(target, version, 3, 15);
       return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      start = beginFrame(target, 1, 4, 35 + wire.bytesSize(message.payload));
+      start = beginFrame(target, version, 4, 35 + wire.bytesSize(message.payload));
       return writeClientRequestV1(target, start, message);
     case "ServerRequestAck":
-      start = beginFrame(target, 1, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      start = beginFrame(target, 1, 6, 8);
+      start = beginFrame(target, version, 6, 8);
       return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      start = beginFrame(target, 1, 7, 7);
+      start = beginFrame(target, version, 7, 7);
       return start;
     case "Query":
-      start = beginFrame(target, 1, 8,
+      start = beginFrame(target, version, 8,
         21 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload),
@@ -364,43 +364,43 @@ function writeQueryV1(target: wire.Slab, start: number, message: Query): number 
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeClientMessageV2(target: wire.Slab, message: ClientMessage): number {
+function writeClientMessageV2(target: wire.Slab, message: ClientMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      start = beginFrame(target, 2, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      start = beginFrame(target, version, 1, 20 + sizeMaxCapabilities(message.capabilities));
       return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      start = beginFrame(target, 2, 2, 16 + wire.stringSizeMax(message.sessionId));
+      start = beginFrame(target, version, 2, 16 + wire.stringSizeMax(message.sessionId));
       return writeContinueSessionV1(target, start, message);
     case "KeepAlive":
-      start = beginFrame(target, 2, 3, 15);
+      start = beginFrame(target, version, 3, 15);
       return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      start = beginFrame(target, 2, 4, 35 + wire.bytesSize(message.payload));
+      start = beginFrame(target, version, 4, 35 + wire.bytesSize(message.payload));
       return writeClientRequestV1(target, start, message);
     case "ServerRequestAck":
-      start = beginFrame(target, 2, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      start = beginFrame(target, 2, 6, 8);
+      start = beginFrame(target, version, 6, 8);
       return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      start = beginFrame(target, 2, 7, 7);
+      start = beginFrame(target, version, 7, 7);
       return start;
     case "Query":
-      start = beginFrame(target, 2, 8,
+      start = beginFrame(target, version, 8,
         21 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload),
       );
       return writeQueryV1(target, start, message);
     case "Batch":
-      start = beginFrame(target, 2, 9, 7 + sizeMaxClientBatchV2Items(message.items));
+      start = beginFrame(target, version, 9, 7 + sizeMaxClientBatchV2Items(message.items));
       return writeClientBatchV2(target, start, message);
     case "RequestTrace":
-      start = beginFrame(target, 2, 10, 40);
+      start = beginFrame(target, version, 10, 40);
       return writeRequestTrace(target, start, message);
     case "Watch":
     case "WatchCredit":
@@ -559,25 +559,25 @@ function writeRequestTrace(target: wire.Slab, start: number, message: RequestTra
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeClientMessageV3(target: wire.Slab, message: ClientMessage): number {
+function writeClientMessageV3(target: wire.Slab, message: ClientMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      start = beginFrame(target, 3, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      start = beginFrame(target, version, 1, 20 + sizeMaxCapabilities(message.capabilities));
       return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      start = beginFrame(target, 3, 2,
+      start = beginFrame(target, version, 2,
         17 +
         wire.stringSizeMax(message.sessionId) +
         (message.seen === undefined ? 0 : sizeMaxPosition(message.seen)),
       );
       return writeContinueSessionV3(target, start, message);
     case "KeepAlive":
-      start = beginFrame(target, 3, 3, 15);
+      start = beginFrame(target, version, 3, 15);
       return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      start = beginFrame(target, 3, 4,
+      start = beginFrame(target, version, 4,
         39 +
         wire.bytesSize(message.payload) +
         (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
@@ -585,16 +585,16 @@ function writeClientMessageV3(target: wire.Slab, message: ClientMessage): number
       );
       return writeClientRequestV3(target, start, message);
     case "ServerRequestAck":
-      start = beginFrame(target, 3, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      start = beginFrame(target, 3, 6, 8);
+      start = beginFrame(target, version, 6, 8);
       return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      start = beginFrame(target, 3, 7, 7);
+      start = beginFrame(target, version, 7, 7);
       return start;
     case "Query":
-      start = beginFrame(target, 3, 8,
+      start = beginFrame(target, version, 8,
         23 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload) +
@@ -602,33 +602,33 @@ function writeClientMessageV3(target: wire.Slab, message: ClientMessage): number
       );
       return writeQueryV3(target, start, message);
     case "Batch":
-      start = beginFrame(target, 3, 9, 7 + sizeMaxClientBatchV3Items(message.items));
+      start = beginFrame(target, version, 9, 7 + sizeMaxClientBatchV3Items(message.items));
       return writeClientBatchV3(target, start, message);
     case "RequestTrace":
-      start = beginFrame(target, 3, 10, 40);
+      start = beginFrame(target, version, 10, 40);
       return writeRequestTrace(target, start, message);
     case "Watch":
-      start = beginFrame(target, 3, 11,
+      start = beginFrame(target, version, 11,
         19 +
         wire.bytesSize(message.payload) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
       return writeWatch(target, start, message);
     case "WatchCredit":
-      start = beginFrame(target, 3, 12, 13);
+      start = beginFrame(target, version, 12, 13);
       return writeWatchCredit(target, start, message);
     case "Unwatch":
-      start = beginFrame(target, 3, 13, 11);
+      start = beginFrame(target, version, 13, 11);
       return writeUnwatch(target, start, message);
     case "FinishWork":
-      start = beginFrame(target, 3, 14,
+      start = beginFrame(target, version, 14,
         37 +
         sizeMaxWorkOutcomeV3(message.outcome) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
       return writeFinishWorkV3(target, start, message);
     case "TakeWork":
-      start = beginFrame(target, 3, 15, 27 + wire.stringSizeMax(message.capability));
+      start = beginFrame(target, version, 15, 27 + wire.stringSizeMax(message.capability));
       return writeTakeWork(target, start, message);
     case "GroupWatches":
       throw wire.notInVersion("message.type", target.used + 6, message.type, 3);
@@ -1059,25 +1059,25 @@ function writeTakeWork(target: wire.Slab, start: number, message: TakeWork): num
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeClientMessageV4(target: wire.Slab, message: ClientMessage): number {
+function writeClientMessageV4(target: wire.Slab, message: ClientMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      start = beginFrame(target, 4, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      start = beginFrame(target, version, 1, 20 + sizeMaxCapabilities(message.capabilities));
       return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      start = beginFrame(target, 4, 2,
+      start = beginFrame(target, version, 2,
         17 +
         wire.stringSizeMax(message.sessionId) +
         (message.seen === undefined ? 0 : sizeMaxPosition(message.seen)),
       );
       return writeContinueSessionV3(target, start, message);
     case "KeepAlive":
-      start = beginFrame(target, 4, 3, 15);
+      start = beginFrame(target, version, 3, 15);
       return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      start = beginFrame(target, 4, 4,
+      start = beginFrame(target, version, 4,
         39 +
         wire.bytesSize(message.payload) +
         (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
@@ -1085,16 +1085,16 @@ function writeClientMessageV4(target: wire.Slab, message: ClientMessage): number
       );
       return writeClientRequestV3(target, start, message);
     case "ServerRequestAck":
-      start = beginFrame(target, 4, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      start = beginFrame(target, 4, 6, 8);
+      start = beginFrame(target, version, 6, 8);
       return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      start = beginFrame(target, 4, 7, 7);
+      start = beginFrame(target, version, 7, 7);
       return start;
     case "Query":
-      start = beginFrame(target, 4, 8,
+      start = beginFrame(target, version, 8,
         23 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload) +
@@ -1102,36 +1102,36 @@ function writeClientMessageV4(target: wire.Slab, message: ClientMessage): number
       );
       return writeQueryV3(target, start, message);
     case "Batch":
-      start = beginFrame(target, 4, 9, 7 + sizeMaxClientBatchV4Items(message.items));
+      start = beginFrame(target, version, 9, 7 + sizeMaxClientBatchV4Items(message.items));
       return writeClientBatchV4(target, start, message);
     case "RequestTrace":
-      start = beginFrame(target, 4, 10, 40);
+      start = beginFrame(target, version, 10, 40);
       return writeRequestTrace(target, start, message);
     case "Watch":
-      start = beginFrame(target, 4, 11,
+      start = beginFrame(target, version, 11,
         19 +
         wire.bytesSize(message.payload) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
       return writeWatch(target, start, message);
     case "WatchCredit":
-      start = beginFrame(target, 4, 12, 13);
+      start = beginFrame(target, version, 12, 13);
       return writeWatchCredit(target, start, message);
     case "Unwatch":
-      start = beginFrame(target, 4, 13, 11);
+      start = beginFrame(target, version, 13, 11);
       return writeUnwatch(target, start, message);
     case "FinishWork":
-      start = beginFrame(target, 4, 14,
+      start = beginFrame(target, version, 14,
         37 +
         sizeMaxWorkOutcomeV4(message.outcome) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
       return writeFinishWorkV4(target, start, message);
     case "TakeWork":
-      start = beginFrame(target, 4, 15, 27 + wire.stringSizeMax(message.capability));
+      start = beginFrame(target, version, 15, 27 + wire.stringSizeMax(message.capability));
       return writeTakeWork(target, start, message);
     case "GroupWatches":
-      start = beginFrame(target, 4, 16, 7);
+      start = beginFrame(target, version, 16, 7);
       return start;
     default:
       throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
@@ -1400,25 +1400,25 @@ function tagOfFailureCause(value: FailureCause, path: string, offset: number): n
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeClientMessageV5(target: wire.Slab, message: ClientMessage): number {
+function writeClientMessageV5(target: wire.Slab, message: ClientMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      start = beginFrame(target, 5, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      start = beginFrame(target, version, 1, 20 + sizeMaxCapabilities(message.capabilities));
       return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      start = beginFrame(target, 5, 2,
+      start = beginFrame(target, version, 2,
         17 +
         wire.stringSizeMax(message.sessionId) +
         (message.seen === undefined ? 0 : sizeMaxPosition(message.seen)),
       );
       return writeContinueSessionV3(target, start, message);
     case "KeepAlive":
-      start = beginFrame(target, 5, 3, 15);
+      start = beginFrame(target, version, 3, 15);
       return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      start = beginFrame(target, 5, 4,
+      start = beginFrame(target, version, 4,
         39 +
         wire.bytesSize(message.payload) +
         (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
@@ -1426,16 +1426,16 @@ function writeClientMessageV5(target: wire.Slab, message: ClientMessage): number
       );
       return writeClientRequestV3(target, start, message);
     case "ServerRequestAck":
-      start = beginFrame(target, 5, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      start = beginFrame(target, 5, 6, 8);
+      start = beginFrame(target, version, 6, 8);
       return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      start = beginFrame(target, 5, 7, 7);
+      start = beginFrame(target, version, 7, 7);
       return start;
     case "Query":
-      start = beginFrame(target, 5, 8,
+      start = beginFrame(target, version, 8,
         23 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload) +
@@ -1443,36 +1443,36 @@ function writeClientMessageV5(target: wire.Slab, message: ClientMessage): number
       );
       return writeQueryV3(target, start, message);
     case "Batch":
-      start = beginFrame(target, 5, 9, 7 + sizeMaxClientBatchV5Items(message.items));
+      start = beginFrame(target, version, 9, 7 + sizeMaxClientBatchV5Items(message.items));
       return writeClientBatchV5(target, start, message);
     case "RequestTrace":
-      start = beginFrame(target, 5, 10, 40);
+      start = beginFrame(target, version, 10, 40);
       return writeRequestTrace(target, start, message);
     case "Watch":
-      start = beginFrame(target, 5, 11,
+      start = beginFrame(target, version, 11,
         19 +
         wire.bytesSize(message.payload) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
       return writeWatch(target, start, message);
     case "WatchCredit":
-      start = beginFrame(target, 5, 12, 13);
+      start = beginFrame(target, version, 12, 13);
       return writeWatchCredit(target, start, message);
     case "Unwatch":
-      start = beginFrame(target, 5, 13, 11);
+      start = beginFrame(target, version, 13, 11);
       return writeUnwatch(target, start, message);
     case "FinishWork":
-      start = beginFrame(target, 5, 14,
+      start = beginFrame(target, version, 14,
         37 +
         sizeMaxWorkOutcomeV4(message.outcome) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
       return writeFinishWorkV4(target, start, message);
     case "TakeWork":
-      start = beginFrame(target, 5, 15, 27 + wire.stringSizeMax(message.capability));
+      start = beginFrame(target, version, 15, 27 + wire.stringSizeMax(message.capability));
       return writeTakeWork(target, start, message);
     case "GroupWatches":
-      start = beginFrame(target, 5, 16, 7);
+      start = beginFrame(target, version, 16, 7);
       return start;
     default:
       throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
@@ -1640,25 +1640,25 @@ function writeInnerClientMessageV5(target: wire.Slab, start: number, message: Cl
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeClientMessageV6(target: wire.Slab, message: ClientMessage): number {
+function writeClientMessageV6(target: wire.Slab, message: ClientMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      start = beginFrame(target, 6, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      start = beginFrame(target, version, 1, 20 + sizeMaxCapabilities(message.capabilities));
       return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      start = beginFrame(target, 6, 2,
+      start = beginFrame(target, version, 2,
         17 +
         wire.stringSizeMax(message.sessionId) +
         (message.seen === undefined ? 0 : sizeMaxPosition(message.seen)),
       );
       return writeContinueSessionV3(target, start, message);
     case "KeepAlive":
-      start = beginFrame(target, 6, 3, 15);
+      start = beginFrame(target, version, 3, 15);
       return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      start = beginFrame(target, 6, 4,
+      start = beginFrame(target, version, 4,
         39 +
         wire.bytesSize(message.payload) +
         (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
@@ -1666,16 +1666,16 @@ function writeClientMessageV6(target: wire.Slab, message: ClientMessage): number
       );
       return writeClientRequestV3(target, start, message);
     case "ServerRequestAck":
-      start = beginFrame(target, 6, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      start = beginFrame(target, 6, 6, 8);
+      start = beginFrame(target, version, 6, 8);
       return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      start = beginFrame(target, 6, 7, 7);
+      start = beginFrame(target, version, 7, 7);
       return start;
     case "Query":
-      start = beginFrame(target, 6, 8,
+      start = beginFrame(target, version, 8,
         23 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload) +
@@ -1683,36 +1683,36 @@ function writeClientMessageV6(target: wire.Slab, message: ClientMessage): number
       );
       return writeQueryV3(target, start, message);
     case "Batch":
-      start = beginFrame(target, 6, 9, 7 + sizeMaxClientBatchV6Items(message.items));
+      start = beginFrame(target, version, 9, 7 + sizeMaxClientBatchV6Items(message.items));
       return writeClientBatchV6(target, start, message);
     case "RequestTrace":
-      start = beginFrame(target, 6, 10, 40);
+      start = beginFrame(target, version, 10, 40);
       return writeRequestTrace(target, start, message);
     case "Watch":
-      start = beginFrame(target, 6, 11,
+      start = beginFrame(target, version, 11,
         19 +
         wire.bytesSize(message.payload) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
       return writeWatch(target, start, message);
     case "WatchCredit":
-      start = beginFrame(target, 6, 12, 13);
+      start = beginFrame(target, version, 12, 13);
       return writeWatchCredit(target, start, message);
     case "Unwatch":
-      start = beginFrame(target, 6, 13, 11);
+      start = beginFrame(target, version, 13, 11);
       return writeUnwatch(target, start, message);
     case "FinishWork":
-      start = beginFrame(target, 6, 14,
+      start = beginFrame(target, version, 14,
         37 +
         sizeMaxWorkOutcomeV6(message.outcome) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
       return writeFinishWorkV6(target, start, message);
     case "TakeWork":
-      start = beginFrame(target, 6, 15, 27 + wire.stringSizeMax(message.capability));
+      start = beginFrame(target, version, 15, 27 + wire.stringSizeMax(message.capability));
       return writeTakeWork(target, start, message);
     case "GroupWatches":
-      start = beginFrame(target, 6, 16, 7);
+      start = beginFrame(target, version, 16, 7);
       return start;
     default:
       throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
@@ -1977,25 +1977,25 @@ function writeWorkOutcomeV6Failed(target: wire.Slab, start: number, value: WorkO
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeClientMessageV7(target: wire.Slab, message: ClientMessage): number {
+function writeClientMessageV7(target: wire.Slab, message: ClientMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ClientMessage");
   switch (message.type) {
     case "CreateSession":
-      start = beginFrame(target, 7, 1, 20 + sizeMaxCapabilities(message.capabilities));
+      start = beginFrame(target, version, 1, 20 + sizeMaxCapabilities(message.capabilities));
       return writeCreateSessionV2(target, start, message);
     case "ContinueSession":
-      start = beginFrame(target, 7, 2,
+      start = beginFrame(target, version, 2,
         17 +
         wire.stringSizeMax(message.sessionId) +
         (message.seen === undefined ? 0 : sizeMaxPosition(message.seen)),
       );
       return writeContinueSessionV3(target, start, message);
     case "KeepAlive":
-      start = beginFrame(target, 7, 3, 15);
+      start = beginFrame(target, version, 3, 15);
       return writeKeepAlive(target, start, message);
     case "ClientRequest":
-      start = beginFrame(target, 7, 4,
+      start = beginFrame(target, version, 4,
         39 +
         wire.bytesSize(message.payload) +
         (message.idempotencyKey === undefined ? 0 : wire.stringSizeMax(message.idempotencyKey)) +
@@ -2003,16 +2003,16 @@ function writeClientMessageV7(target: wire.Slab, message: ClientMessage): number
       );
       return writeClientRequestV3(target, start, message);
     case "ServerRequestAck":
-      start = beginFrame(target, 7, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeServerRequestAck(target, start, message);
     case "CloseSession":
-      start = beginFrame(target, 7, 6, 8);
+      start = beginFrame(target, version, 6, 8);
       return writeCloseSession(target, start, message);
     case "ConnectionClosed":
-      start = beginFrame(target, 7, 7, 7);
+      start = beginFrame(target, version, 7, 7);
       return start;
     case "Query":
-      start = beginFrame(target, 7, 8,
+      start = beginFrame(target, version, 8,
         23 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.payload) +
@@ -2020,36 +2020,36 @@ function writeClientMessageV7(target: wire.Slab, message: ClientMessage): number
       );
       return writeQueryV3(target, start, message);
     case "Batch":
-      start = beginFrame(target, 7, 9, 7 + sizeMaxClientBatchV7Items(message.items));
+      start = beginFrame(target, version, 9, 7 + sizeMaxClientBatchV7Items(message.items));
       return writeClientBatchV7(target, start, message);
     case "RequestTrace":
-      start = beginFrame(target, 7, 10, 40);
+      start = beginFrame(target, version, 10, 40);
       return writeRequestTrace(target, start, message);
     case "Watch":
-      start = beginFrame(target, 7, 11,
+      start = beginFrame(target, version, 11,
         19 +
         wire.bytesSize(message.payload) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
       return writeWatch(target, start, message);
     case "WatchCredit":
-      start = beginFrame(target, 7, 12, 13);
+      start = beginFrame(target, version, 12, 13);
       return writeWatchCredit(target, start, message);
     case "Unwatch":
-      start = beginFrame(target, 7, 13, 11);
+      start = beginFrame(target, version, 13, 11);
       return writeUnwatch(target, start, message);
     case "FinishWork":
-      start = beginFrame(target, 7, 14,
+      start = beginFrame(target, version, 14,
         37 +
         sizeMaxWorkOutcomeV6(message.outcome) +
         (message.caller === undefined ? 0 : wire.stringSizeMax(message.caller)),
       );
       return writeFinishWorkV6(target, start, message);
     case "TakeWork":
-      start = beginFrame(target, 7, 15, 27 + wire.stringSizeMax(message.capability));
+      start = beginFrame(target, version, 15, 27 + wire.stringSizeMax(message.capability));
       return writeTakeWork(target, start, message);
     case "GroupWatches":
-      start = beginFrame(target, 7, 16, 7);
+      start = beginFrame(target, version, 16, 7);
       return start;
     default:
       throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ClientMessage");
@@ -3629,25 +3629,25 @@ function writeServerFrame(target: wire.Slab, message: ServerMessage, version: Pr
     let end: number;
     switch (version) {
       case 1:
-        end = writeServerMessageV1(target, message);
+        end = writeServerMessageV1(target, message, 1);
         break;
       case 2:
-        end = writeServerMessageV2(target, message);
+        end = writeServerMessageV2(target, message, 2);
         break;
       case 3:
-        end = writeServerMessageV3(target, message);
+        end = writeServerMessageV3(target, message, 3);
         break;
       case 4:
-        end = writeServerMessageV4(target, message);
+        end = writeServerMessageV4(target, message, 4);
         break;
       case 5:
-        end = writeServerMessageV5(target, message);
+        end = writeServerMessageV5(target, message, 5);
         break;
       case 6:
-        end = writeServerMessageV6(target, message);
+        end = writeServerMessageV6(target, message, 6);
         break;
       case 7:
-        end = writeServerMessageV7(target, message);
+        end = writeServerMessageV7(target, message, 7);
         break;
       default:
         throw wire.unsupportedVersion("version", target.used, version, "1, 2, 3, 4, 5, 6, 7");
@@ -3659,42 +3659,42 @@ function writeServerFrame(target: wire.Slab, message: ServerMessage, version: Pr
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeServerMessageV1(target: wire.Slab, message: ServerMessage): number {
+function writeServerMessageV1(target: wire.Slab, message: ServerMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      start = beginFrame(target, 1, 1, 16 + wire.stringSizeMax(message.sessionId));
+      start = beginFrame(target, version, 1, 16 + wire.stringSizeMax(message.sessionId));
       return writeSessionCreatedV1(target, start, message);
     case "SessionContinued":
-      start = beginFrame(target, 1, 2, 15);
+      start = beginFrame(target, version, 2, 15);
       return writeSessionContinuedV1(target, start, message);
     case "SessionRejected":
-      start = beginFrame(target, 1, 3,
+      start = beginFrame(target, version, 3,
         19 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeSessionRejectedV1(target, start, message);
     case "SessionClosed":
-      start = beginFrame(target, 1, 4,
+      start = beginFrame(target, version, 4,
         11 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeSessionClosedV1(target, start, message);
     case "KeepAliveResponse":
-      start = beginFrame(target, 1, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      start = beginFrame(target, 1, 6, 19 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 6, 19 + wire.bytesSize(message.result));
       return writeClientResponseV1(target, start, message);
     case "ServerRequest":
-      start = beginFrame(target, 1, 7, 27 + wire.bytesSize(message.payload));
+      start = beginFrame(target, version, 7, 27 + wire.bytesSize(message.payload));
       return writeServerRequestV1(target, start, message);
     case "RequestError":
-      start = beginFrame(target, 1, 8, 15 + sizeMaxRequestFailureV1(message.reason));
+      start = beginFrame(target, version, 8, 15 + sizeMaxRequestFailureV1(message.reason));
       return writeRequestErrorV1(target, start, message);
     case "QueryResponse":
-      start = beginFrame(target, 1, 9,
+      start = beginFrame(target, version, 9,
         13 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.result),
@@ -3934,12 +3934,12 @@ function writeQueryResponseV1(target: wire.Slab, start: number, message: QueryRe
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeServerMessageV2(target: wire.Slab, message: ServerMessage): number {
+function writeServerMessageV2(target: wire.Slab, message: ServerMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      start = beginFrame(target, 2, 1,
+      start = beginFrame(target, version, 1,
         32 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
@@ -3947,14 +3947,14 @@ function writeServerMessageV2(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionCreatedV2(target, start, message);
     case "SessionContinued":
-      start = beginFrame(target, 2, 2,
+      start = beginFrame(target, version, 2,
         31 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeSessionContinuedV2(target, start, message);
     case "SessionRejected":
-      start = beginFrame(target, 2, 3,
+      start = beginFrame(target, version, 3,
         27 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
@@ -3962,46 +3962,46 @@ function writeServerMessageV2(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionRejectedV2(target, start, message);
     case "SessionClosed":
-      start = beginFrame(target, 2, 4,
+      start = beginFrame(target, version, 4,
         11 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeSessionClosedV2(target, start, message);
     case "KeepAliveResponse":
-      start = beginFrame(target, 2, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      start = beginFrame(target, 2, 6, 27 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 6, 27 + wire.bytesSize(message.result));
       return writeClientResponseV2(target, start, message);
     case "ServerRequest":
-      start = beginFrame(target, 2, 7, 27 + wire.bytesSize(message.payload));
+      start = beginFrame(target, version, 7, 27 + wire.bytesSize(message.payload));
       return writeServerRequestV1(target, start, message);
     case "RequestError":
-      start = beginFrame(target, 2, 8, 15 + sizeMaxRequestFailureV2(message.reason));
+      start = beginFrame(target, version, 8, 15 + sizeMaxRequestFailureV2(message.reason));
       return writeRequestErrorV2(target, start, message);
     case "QueryResponse":
-      start = beginFrame(target, 2, 9,
+      start = beginFrame(target, version, 9,
         13 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.result),
       );
       return writeQueryResponseV1(target, start, message);
     case "QueryError":
-      start = beginFrame(target, 2, 10,
+      start = beginFrame(target, version, 10,
         9 +
         wire.stringSizeMax(message.correlationId) +
         sizeMaxQueryFailureV2(message.reason),
       );
       return writeQueryErrorV2(target, start, message);
     case "ClusterChanged":
-      start = beginFrame(target, 2, 11,
+      start = beginFrame(target, version, 11,
         10 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeClusterChangedV2(target, start, message);
     case "Batch":
-      start = beginFrame(target, 2, 12, 7 + sizeMaxServerBatchV2Items(message.items));
+      start = beginFrame(target, version, 12, 7 + sizeMaxServerBatchV2Items(message.items));
       return writeServerBatchV2(target, start, message);
     case "EpochBegan":
     case "WatchAnswer":
@@ -4589,12 +4589,12 @@ function writeInnerServerMessageV2(target: wire.Slab, start: number, message: Se
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeServerMessageV3(target: wire.Slab, message: ServerMessage): number {
+function writeServerMessageV3(target: wire.Slab, message: ServerMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      start = beginFrame(target, 3, 1,
+      start = beginFrame(target, version, 1,
         33 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
@@ -4603,7 +4603,7 @@ function writeServerMessageV3(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionCreatedV3(target, start, message);
     case "SessionContinued":
-      start = beginFrame(target, 3, 2,
+      start = beginFrame(target, version, 2,
         32 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
@@ -4611,7 +4611,7 @@ function writeServerMessageV3(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionContinuedV3(target, start, message);
     case "SessionRejected":
-      start = beginFrame(target, 3, 3,
+      start = beginFrame(target, version, 3,
         28 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
@@ -4620,58 +4620,58 @@ function writeServerMessageV3(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionRejectedV3(target, start, message);
     case "SessionClosed":
-      start = beginFrame(target, 3, 4,
+      start = beginFrame(target, version, 4,
         11 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeSessionClosedV2(target, start, message);
     case "KeepAliveResponse":
-      start = beginFrame(target, 3, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      start = beginFrame(target, 3, 6, 36 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 6, 36 + wire.bytesSize(message.result));
       return writeClientResponseV3(target, start, message);
     case "ServerRequest":
-      start = beginFrame(target, 3, 7, 36 + wire.bytesSize(message.payload));
+      start = beginFrame(target, version, 7, 36 + wire.bytesSize(message.payload));
       return writeServerRequestV3(target, start, message);
     case "RequestError":
-      start = beginFrame(target, 3, 8, 15 + sizeMaxRequestFailureV3(message.reason));
+      start = beginFrame(target, version, 8, 15 + sizeMaxRequestFailureV3(message.reason));
       return writeRequestErrorV3(target, start, message);
     case "QueryResponse":
-      start = beginFrame(target, 3, 9,
+      start = beginFrame(target, version, 9,
         22 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.result),
       );
       return writeQueryResponseV3(target, start, message);
     case "QueryError":
-      start = beginFrame(target, 3, 10,
+      start = beginFrame(target, version, 10,
         9 +
         wire.stringSizeMax(message.correlationId) +
         sizeMaxQueryFailureV2(message.reason),
       );
       return writeQueryErrorV2(target, start, message);
     case "ClusterChanged":
-      start = beginFrame(target, 3, 11,
+      start = beginFrame(target, version, 11,
         10 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeClusterChangedV2(target, start, message);
     case "Batch":
-      start = beginFrame(target, 3, 12, 7 + sizeMaxServerBatchV3Items(message.items));
+      start = beginFrame(target, version, 12, 7 + sizeMaxServerBatchV3Items(message.items));
       return writeServerBatchV3(target, start, message);
     case "EpochBegan":
-      start = beginFrame(target, 3, 13, 7 + sizeMaxPosition(message.first));
+      start = beginFrame(target, version, 13, 7 + sizeMaxPosition(message.first));
       return writeEpochBegan(target, start, message);
     case "WatchAnswer":
-      start = beginFrame(target, 3, 14, 23 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 14, 23 + wire.bytesSize(message.result));
       return writeWatchAnswer(target, start, message);
     case "WatchError":
-      start = beginFrame(target, 3, 15, 11 + sizeMaxQueryFailureV2(message.reason));
+      start = beginFrame(target, version, 15, 11 + sizeMaxQueryFailureV2(message.reason));
       return writeWatchErrorV3(target, start, message);
     case "WorkRequest":
-      start = beginFrame(target, 3, 16,
+      start = beginFrame(target, version, 16,
         38 +
         wire.stringSizeMax(message.capability) +
         wire.bytesSize(message.payload),
@@ -5289,12 +5289,12 @@ function writeWorkRequestV3(target: wire.Slab, start: number, message: WorkReque
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeServerMessageV4(target: wire.Slab, message: ServerMessage): number {
+function writeServerMessageV4(target: wire.Slab, message: ServerMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      start = beginFrame(target, 4, 1,
+      start = beginFrame(target, version, 1,
         35 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
@@ -5305,7 +5305,7 @@ function writeServerMessageV4(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionCreatedV4(target, start, message);
     case "SessionContinued":
-      start = beginFrame(target, 4, 2,
+      start = beginFrame(target, version, 2,
         34 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
@@ -5315,7 +5315,7 @@ function writeServerMessageV4(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionContinuedV4(target, start, message);
     case "SessionRejected":
-      start = beginFrame(target, 4, 3,
+      start = beginFrame(target, version, 3,
         28 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
@@ -5324,39 +5324,39 @@ function writeServerMessageV4(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionRejectedV3(target, start, message);
     case "SessionClosed":
-      start = beginFrame(target, 4, 4,
+      start = beginFrame(target, version, 4,
         11 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeSessionClosedV2(target, start, message);
     case "KeepAliveResponse":
-      start = beginFrame(target, 4, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      start = beginFrame(target, 4, 6, 36 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 6, 36 + wire.bytesSize(message.result));
       return writeClientResponseV3(target, start, message);
     case "ServerRequest":
-      start = beginFrame(target, 4, 7, 36 + wire.bytesSize(message.payload));
+      start = beginFrame(target, version, 7, 36 + wire.bytesSize(message.payload));
       return writeServerRequestV3(target, start, message);
     case "RequestError":
-      start = beginFrame(target, 4, 8, 15 + sizeMaxRequestFailureV4(message.reason));
+      start = beginFrame(target, version, 8, 15 + sizeMaxRequestFailureV4(message.reason));
       return writeRequestErrorV4(target, start, message);
     case "QueryResponse":
-      start = beginFrame(target, 4, 9,
+      start = beginFrame(target, version, 9,
         22 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.result),
       );
       return writeQueryResponseV3(target, start, message);
     case "QueryError":
-      start = beginFrame(target, 4, 10,
+      start = beginFrame(target, version, 10,
         9 +
         wire.stringSizeMax(message.correlationId) +
         sizeMaxQueryFailureV4(message.reason),
       );
       return writeQueryErrorV4(target, start, message);
     case "ClusterChanged":
-      start = beginFrame(target, 4, 11,
+      start = beginFrame(target, version, 11,
         11 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
@@ -5364,19 +5364,19 @@ function writeServerMessageV4(target: wire.Slab, message: ServerMessage): number
       );
       return writeClusterChangedV4(target, start, message);
     case "Batch":
-      start = beginFrame(target, 4, 12, 7 + sizeMaxServerBatchV4Items(message.items));
+      start = beginFrame(target, version, 12, 7 + sizeMaxServerBatchV4Items(message.items));
       return writeServerBatchV4(target, start, message);
     case "EpochBegan":
-      start = beginFrame(target, 4, 13, 7 + sizeMaxPosition(message.first));
+      start = beginFrame(target, version, 13, 7 + sizeMaxPosition(message.first));
       return writeEpochBegan(target, start, message);
     case "WatchAnswer":
-      start = beginFrame(target, 4, 14, 23 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 14, 23 + wire.bytesSize(message.result));
       return writeWatchAnswer(target, start, message);
     case "WatchError":
-      start = beginFrame(target, 4, 15, 11 + sizeMaxQueryFailureV4(message.reason));
+      start = beginFrame(target, version, 15, 11 + sizeMaxQueryFailureV4(message.reason));
       return writeWatchErrorV4(target, start, message);
     case "WorkRequest":
-      start = beginFrame(target, 4, 16,
+      start = beginFrame(target, version, 16,
         41 +
         wire.stringSizeMax(message.capability) +
         wire.bytesSize(message.payload) +
@@ -5385,10 +5385,10 @@ function writeServerMessageV4(target: wire.Slab, message: ServerMessage): number
       );
       return writeWorkRequestV4(target, start, message);
     case "WatchesCurrent":
-      start = beginFrame(target, 4, 17, 15);
+      start = beginFrame(target, version, 17, 15);
       return writeWatchesCurrent(target, start, message);
     case "WatchRefused":
-      start = beginFrame(target, 4, 18, 11 + sizeMaxQueryFailureV4(message.reason));
+      start = beginFrame(target, version, 18, 11 + sizeMaxQueryFailureV4(message.reason));
       return writeWatchRefusedV4(target, start, message);
     default:
       throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");
@@ -6163,12 +6163,12 @@ function writeWatchRefusedV4(target: wire.Slab, start: number, message: WatchRef
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeServerMessageV5(target: wire.Slab, message: ServerMessage): number {
+function writeServerMessageV5(target: wire.Slab, message: ServerMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      start = beginFrame(target, 5, 1,
+      start = beginFrame(target, version, 1,
         35 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
@@ -6179,7 +6179,7 @@ function writeServerMessageV5(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionCreatedV4(target, start, message);
     case "SessionContinued":
-      start = beginFrame(target, 5, 2,
+      start = beginFrame(target, version, 2,
         34 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
@@ -6189,7 +6189,7 @@ function writeServerMessageV5(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionContinuedV4(target, start, message);
     case "SessionRejected":
-      start = beginFrame(target, 5, 3,
+      start = beginFrame(target, version, 3,
         28 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
@@ -6198,39 +6198,39 @@ function writeServerMessageV5(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionRejectedV3(target, start, message);
     case "SessionClosed":
-      start = beginFrame(target, 5, 4,
+      start = beginFrame(target, version, 4,
         11 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeSessionClosedV2(target, start, message);
     case "KeepAliveResponse":
-      start = beginFrame(target, 5, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      start = beginFrame(target, 5, 6, 36 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 6, 36 + wire.bytesSize(message.result));
       return writeClientResponseV3(target, start, message);
     case "ServerRequest":
-      start = beginFrame(target, 5, 7, 36 + wire.bytesSize(message.payload));
+      start = beginFrame(target, version, 7, 36 + wire.bytesSize(message.payload));
       return writeServerRequestV3(target, start, message);
     case "RequestError":
-      start = beginFrame(target, 5, 8, 15 + sizeMaxRequestFailureV5(message.reason));
+      start = beginFrame(target, version, 8, 15 + sizeMaxRequestFailureV5(message.reason));
       return writeRequestErrorV5(target, start, message);
     case "QueryResponse":
-      start = beginFrame(target, 5, 9,
+      start = beginFrame(target, version, 9,
         22 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.result),
       );
       return writeQueryResponseV3(target, start, message);
     case "QueryError":
-      start = beginFrame(target, 5, 10,
+      start = beginFrame(target, version, 10,
         9 +
         wire.stringSizeMax(message.correlationId) +
         sizeMaxQueryFailureV5(message.reason),
       );
       return writeQueryErrorV5(target, start, message);
     case "ClusterChanged":
-      start = beginFrame(target, 5, 11,
+      start = beginFrame(target, version, 11,
         11 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
@@ -6238,19 +6238,19 @@ function writeServerMessageV5(target: wire.Slab, message: ServerMessage): number
       );
       return writeClusterChangedV4(target, start, message);
     case "Batch":
-      start = beginFrame(target, 5, 12, 7 + sizeMaxServerBatchV5Items(message.items));
+      start = beginFrame(target, version, 12, 7 + sizeMaxServerBatchV5Items(message.items));
       return writeServerBatchV5(target, start, message);
     case "EpochBegan":
-      start = beginFrame(target, 5, 13, 7 + sizeMaxPosition(message.first));
+      start = beginFrame(target, version, 13, 7 + sizeMaxPosition(message.first));
       return writeEpochBegan(target, start, message);
     case "WatchAnswer":
-      start = beginFrame(target, 5, 14, 23 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 14, 23 + wire.bytesSize(message.result));
       return writeWatchAnswer(target, start, message);
     case "WatchError":
-      start = beginFrame(target, 5, 15, 11 + sizeMaxQueryFailureV5(message.reason));
+      start = beginFrame(target, version, 15, 11 + sizeMaxQueryFailureV5(message.reason));
       return writeWatchErrorV5(target, start, message);
     case "WorkRequest":
-      start = beginFrame(target, 5, 16,
+      start = beginFrame(target, version, 16,
         41 +
         wire.stringSizeMax(message.capability) +
         wire.bytesSize(message.payload) +
@@ -6259,10 +6259,10 @@ function writeServerMessageV5(target: wire.Slab, message: ServerMessage): number
       );
       return writeWorkRequestV4(target, start, message);
     case "WatchesCurrent":
-      start = beginFrame(target, 5, 17, 15);
+      start = beginFrame(target, version, 17, 15);
       return writeWatchesCurrent(target, start, message);
     case "WatchRefused":
-      start = beginFrame(target, 5, 18, 11 + sizeMaxQueryFailureV5(message.reason));
+      start = beginFrame(target, version, 18, 11 + sizeMaxQueryFailureV5(message.reason));
       return writeWatchRefusedV5(target, start, message);
     default:
       throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");
@@ -6792,12 +6792,12 @@ function writeWatchRefusedV5(target: wire.Slab, start: number, message: WatchRef
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeServerMessageV6(target: wire.Slab, message: ServerMessage): number {
+function writeServerMessageV6(target: wire.Slab, message: ServerMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      start = beginFrame(target, 6, 1,
+      start = beginFrame(target, version, 1,
         35 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
@@ -6808,7 +6808,7 @@ function writeServerMessageV6(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionCreatedV4(target, start, message);
     case "SessionContinued":
-      start = beginFrame(target, 6, 2,
+      start = beginFrame(target, version, 2,
         34 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
@@ -6818,7 +6818,7 @@ function writeServerMessageV6(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionContinuedV4(target, start, message);
     case "SessionRejected":
-      start = beginFrame(target, 6, 3,
+      start = beginFrame(target, version, 3,
         28 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
@@ -6827,39 +6827,39 @@ function writeServerMessageV6(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionRejectedV3(target, start, message);
     case "SessionClosed":
-      start = beginFrame(target, 6, 4,
+      start = beginFrame(target, version, 4,
         11 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeSessionClosedV2(target, start, message);
     case "KeepAliveResponse":
-      start = beginFrame(target, 6, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      start = beginFrame(target, 6, 6, 36 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 6, 36 + wire.bytesSize(message.result));
       return writeClientResponseV3(target, start, message);
     case "ServerRequest":
-      start = beginFrame(target, 6, 7, 36 + wire.bytesSize(message.payload));
+      start = beginFrame(target, version, 7, 36 + wire.bytesSize(message.payload));
       return writeServerRequestV3(target, start, message);
     case "RequestError":
-      start = beginFrame(target, 6, 8, 15 + sizeMaxRequestFailureV5(message.reason));
+      start = beginFrame(target, version, 8, 15 + sizeMaxRequestFailureV5(message.reason));
       return writeRequestErrorV5(target, start, message);
     case "QueryResponse":
-      start = beginFrame(target, 6, 9,
+      start = beginFrame(target, version, 9,
         22 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.result),
       );
       return writeQueryResponseV3(target, start, message);
     case "QueryError":
-      start = beginFrame(target, 6, 10,
+      start = beginFrame(target, version, 10,
         9 +
         wire.stringSizeMax(message.correlationId) +
         sizeMaxQueryFailureV5(message.reason),
       );
       return writeQueryErrorV5(target, start, message);
     case "ClusterChanged":
-      start = beginFrame(target, 6, 11,
+      start = beginFrame(target, version, 11,
         11 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
@@ -6867,19 +6867,19 @@ function writeServerMessageV6(target: wire.Slab, message: ServerMessage): number
       );
       return writeClusterChangedV4(target, start, message);
     case "Batch":
-      start = beginFrame(target, 6, 12, 7 + sizeMaxServerBatchV6Items(message.items));
+      start = beginFrame(target, version, 12, 7 + sizeMaxServerBatchV6Items(message.items));
       return writeServerBatchV6(target, start, message);
     case "EpochBegan":
-      start = beginFrame(target, 6, 13, 7 + sizeMaxPosition(message.first));
+      start = beginFrame(target, version, 13, 7 + sizeMaxPosition(message.first));
       return writeEpochBegan(target, start, message);
     case "WatchAnswer":
-      start = beginFrame(target, 6, 14, 23 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 14, 23 + wire.bytesSize(message.result));
       return writeWatchAnswer(target, start, message);
     case "WatchError":
-      start = beginFrame(target, 6, 15, 11 + sizeMaxQueryFailureV5(message.reason));
+      start = beginFrame(target, version, 15, 11 + sizeMaxQueryFailureV5(message.reason));
       return writeWatchErrorV5(target, start, message);
     case "WorkRequest":
-      start = beginFrame(target, 6, 16,
+      start = beginFrame(target, version, 16,
         41 +
         wire.stringSizeMax(message.capability) +
         wire.bytesSize(message.payload) +
@@ -6888,10 +6888,10 @@ function writeServerMessageV6(target: wire.Slab, message: ServerMessage): number
       );
       return writeWorkRequestV4(target, start, message);
     case "WatchesCurrent":
-      start = beginFrame(target, 6, 17, 15);
+      start = beginFrame(target, version, 17, 15);
       return writeWatchesCurrent(target, start, message);
     case "WatchRefused":
-      start = beginFrame(target, 6, 18, 11 + sizeMaxQueryFailureV5(message.reason));
+      start = beginFrame(target, version, 18, 11 + sizeMaxQueryFailureV5(message.reason));
       return writeWatchRefusedV5(target, start, message);
     default:
       throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");
@@ -7079,12 +7079,12 @@ function writeInnerServerMessageV6(target: wire.Slab, start: number, message: Se
 }
 
 /** Reserves the bytes of a message, writes its frame, and returns where it ends. */
-function writeServerMessageV7(target: wire.Slab, message: ServerMessage): number {
+function writeServerMessageV7(target: wire.Slab, message: ServerMessage, version: number): number {
   let start: number;
   if (!wire.isObject(message)) throw wire.invalidValue("message", target.used + 6, message, "a ServerMessage");
   switch (message.type) {
     case "SessionCreated":
-      start = beginFrame(target, 7, 1,
+      start = beginFrame(target, version, 1,
         37 +
         wire.stringSizeMax(message.sessionId) +
         sizeMaxMembers(message.members) +
@@ -7095,7 +7095,7 @@ function writeServerMessageV7(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionCreatedV7(target, start, message);
     case "SessionContinued":
-      start = beginFrame(target, 7, 2,
+      start = beginFrame(target, version, 2,
         36 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
@@ -7105,7 +7105,7 @@ function writeServerMessageV7(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionContinuedV7(target, start, message);
     case "SessionRejected":
-      start = beginFrame(target, 7, 3,
+      start = beginFrame(target, version, 3,
         28 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
         sizeMaxMembers(message.members) +
@@ -7114,39 +7114,39 @@ function writeServerMessageV7(target: wire.Slab, message: ServerMessage): number
       );
       return writeSessionRejectedV3(target, start, message);
     case "SessionClosed":
-      start = beginFrame(target, 7, 4,
+      start = beginFrame(target, version, 4,
         11 +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)),
       );
       return writeSessionClosedV2(target, start, message);
     case "KeepAliveResponse":
-      start = beginFrame(target, 7, 5, 15);
+      start = beginFrame(target, version, 5, 15);
       return writeKeepAliveResponse(target, start, message);
     case "ClientResponse":
-      start = beginFrame(target, 7, 6, 36 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 6, 36 + wire.bytesSize(message.result));
       return writeClientResponseV3(target, start, message);
     case "ServerRequest":
-      start = beginFrame(target, 7, 7, 36 + wire.bytesSize(message.payload));
+      start = beginFrame(target, version, 7, 36 + wire.bytesSize(message.payload));
       return writeServerRequestV3(target, start, message);
     case "RequestError":
-      start = beginFrame(target, 7, 8, 15 + sizeMaxRequestFailureV7(message.reason));
+      start = beginFrame(target, version, 8, 15 + sizeMaxRequestFailureV7(message.reason));
       return writeRequestErrorV7(target, start, message);
     case "QueryResponse":
-      start = beginFrame(target, 7, 9,
+      start = beginFrame(target, version, 9,
         22 +
         wire.stringSizeMax(message.correlationId) +
         wire.bytesSize(message.result),
       );
       return writeQueryResponseV3(target, start, message);
     case "QueryError":
-      start = beginFrame(target, 7, 10,
+      start = beginFrame(target, version, 10,
         9 +
         wire.stringSizeMax(message.correlationId) +
         sizeMaxQueryFailureV5(message.reason),
       );
       return writeQueryErrorV5(target, start, message);
     case "ClusterChanged":
-      start = beginFrame(target, 7, 11,
+      start = beginFrame(target, version, 11,
         11 +
         sizeMaxMembers(message.members) +
         (message.leaderId === undefined ? 0 : wire.stringSizeMax(message.leaderId)) +
@@ -7154,19 +7154,19 @@ function writeServerMessageV7(target: wire.Slab, message: ServerMessage): number
       );
       return writeClusterChangedV4(target, start, message);
     case "Batch":
-      start = beginFrame(target, 7, 12, 7 + sizeMaxServerBatchV7Items(message.items));
+      start = beginFrame(target, version, 12, 7 + sizeMaxServerBatchV7Items(message.items));
       return writeServerBatchV7(target, start, message);
     case "EpochBegan":
-      start = beginFrame(target, 7, 13, 7 + sizeMaxPosition(message.first));
+      start = beginFrame(target, version, 13, 7 + sizeMaxPosition(message.first));
       return writeEpochBegan(target, start, message);
     case "WatchAnswer":
-      start = beginFrame(target, 7, 14, 23 + wire.bytesSize(message.result));
+      start = beginFrame(target, version, 14, 23 + wire.bytesSize(message.result));
       return writeWatchAnswer(target, start, message);
     case "WatchError":
-      start = beginFrame(target, 7, 15, 11 + sizeMaxQueryFailureV5(message.reason));
+      start = beginFrame(target, version, 15, 11 + sizeMaxQueryFailureV5(message.reason));
       return writeWatchErrorV5(target, start, message);
     case "WorkRequest":
-      start = beginFrame(target, 7, 16,
+      start = beginFrame(target, version, 16,
         41 +
         wire.stringSizeMax(message.capability) +
         wire.bytesSize(message.payload) +
@@ -7175,10 +7175,10 @@ function writeServerMessageV7(target: wire.Slab, message: ServerMessage): number
       );
       return writeWorkRequestV4(target, start, message);
     case "WatchesCurrent":
-      start = beginFrame(target, 7, 17, 15);
+      start = beginFrame(target, version, 17, 15);
       return writeWatchesCurrent(target, start, message);
     case "WatchRefused":
-      start = beginFrame(target, 7, 18, 11 + sizeMaxQueryFailureV5(message.reason));
+      start = beginFrame(target, version, 18, 11 + sizeMaxQueryFailureV5(message.reason));
       return writeWatchRefusedV5(target, start, message);
     default:
       throw wire.invalidValue("message.type", target.used + 6, Reflect.get(message, "type"), "the type of a ServerMessage");

@@ -233,9 +233,9 @@ const uuid: small.Form<string> = {
     return digits.join("").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
   },
   write(frame, value) {
-    const bytes = String(value).match(/[0-9a-f]{2}/gi);
-    if (bytes?.length !== 16) throw invalidValue("", frame.at, value, "a UUID");
-    for (const digits of bytes) small.u8.write(frame, Number.parseInt(digits, 16));
+    const isUuid = typeof value === "string" && /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(value);
+    if (!isUuid) throw invalidValue("", frame.at, value, "a UUID");
+    for (const [digits] of value.matchAll(/[0-9a-f]{2}/gi)) small.u8.write(frame, Number.parseInt(digits, 16));
   },
 };
 

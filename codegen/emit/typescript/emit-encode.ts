@@ -2,6 +2,7 @@ import type CodeBlockWriter from "code-block-writer";
 import type { Family, VersionModel } from "../../model/model.ts";
 import { pascalCase } from "../../model/naming.ts";
 import { stepSearch } from "../../model/step-search.ts";
+import { headerOf, wireNumberOf } from "../../plan/frame-header.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { type CodecFile, throwIf } from "./codec-file.ts";
 import { emitTry } from "./emit-try.ts";
@@ -58,7 +59,10 @@ function messageParameters(file: CodecFile, { typeName }: Family): readonly stri
 /** The function that chooses the version's writer, and counts the offsets of errors from the start of the frame. */
 function frameWriter(file: CodecFile, family: Family, maxSize: number | undefined): string {
   const { versions } = file.model;
-  const write = (version: VersionModel) => `${messageWriter(file, family, version)}(target, message)`;
+  const write = (version: VersionModel): string => {
+    const number = headerOf(file.model).version === undefined ? "" : `, ${wireNumberOf(version)}`;
+    return `${messageWriter(file, family, version)}(target, message${number})`;
+  };
   const refusal = `wire.unsupportedVersion("version", target.used, version, "${versions.map((one) => one.number).join(", ")}")`;
   const emitWrite = (writer: CodeBlockWriter): void => {
     const [only] = versions;
