@@ -58,8 +58,8 @@ async function fetchHint(ref: string, directory: string): Promise<string> {
   return `; this is a shallow clone: ${fetch}, or fetch-depth: 0 where GitHub checks it out`;
 }
 
-/** Far larger than any schema. */
-const gitOutputBytesMax: number = 16 * 1024 * 1024;
+/** Larger than any schema or lock. */
+const gitOutputBytesMax: number = 256 * 1024 * 1024;
 
 function gitReason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);

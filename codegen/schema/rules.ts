@@ -132,7 +132,7 @@ export const rules: Readonly<Record<RuleId, Rule>> = {
     summary: "A schema uses no anchors, aliases, merge keys or tags, and its keys are plain names.",
   },
   S005: { topic: "schema", summary: "The file contains a mapping." },
-  S006: { topic: "too large", summary: "The file is at most 1 MiB and at most 32 levels deep." },
+  S006: { topic: "too large", summary: "The file is at most 16 MiB and at most 32 levels deep." },
   S007: { topic: "format", summary: "The file is a schema of hawser, and not a `.proto` or `.ksy` file." },
   S010: { topic: "shape", summary: "A value has the type and form that its key requires." },
   S011: { topic: "key", summary: "A schema uses only keys that the language has." },

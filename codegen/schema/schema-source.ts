@@ -6,10 +6,10 @@ import { pointerInTables } from "./table-rows.ts";
 import { describeForeignText, describeYamlError, tokensOf } from "./yaml-errors.ts";
 
 /**
- * Maximum length of a schema in UTF-16 code units. Such a schema has thousands of messages. A larger file was not
- * written by a person.
+ * Maximum length of a schema in UTF-16 code units. A history is a schema too, and each release adds the layouts of the messages
+ * that it has changed, which can be tens of kilobytes.
  */
-export const schemaLengthMax: number = 1024 * 1024;
+export const schemaLengthMax: number = 16 * 1024 * 1024;
 
 /** Maximum nesting of YAML collections. The language needs 9 levels, examples may need more. */
 export const nestingMax = 32;

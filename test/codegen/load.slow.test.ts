@@ -66,7 +66,7 @@ describe("loadSchema", () => {
 
   test("refuses a file that is too large before it parses it", () => {
     const text = minimalSchema({}) + "#".repeat(schemaLengthMax);
-    expect(rendered(text)).toContain(`S006 too large: the file has ${text.length} characters, the limit is 1048576`);
+    expect(rendered(text)).toContain(`S006 too large: the file has ${text.length} characters, the limit is 16777216`);
   });
 
   test.each(["[", "{a: ", "- ", "? ", "[[[{"])("survives %j a hundred thousand times", (text) => {
