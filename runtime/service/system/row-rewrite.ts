@@ -115,10 +115,10 @@ export class RowRewrite {
     for (const { definition } of database.stored)
       if (existsIn(schemaVersion, definition)) closed.delete(definition.tag);
     for (const [at, { step, table }] of steps.entries()) {
-      const { tree } = table.rows;
+      const { rows } = table;
       const last = at === 0 ? lastKey(migration, table) : undefined;
-      const first = step.type === "Rewrite" && this.#isRewritten(table) ? undefined : tree.after(last);
-      for (let pair = first; pair !== undefined; pair = tree.after(pair[0])) {
+      const first = step.type === "Rewrite" && this.#isRewritten(table) ? undefined : rows.after(last);
+      for (let pair = first; pair !== undefined; pair = rows.after(pair[0])) {
         if (step.type === "Forget") database.deleteAt(table, pair[0]);
         else this.#rewriteRow(table, pair[0], pair[1]);
         budget.rowsLeft -= table === tables.undoLog.stored ? ROWS_PER_UNDO_PART : 1;

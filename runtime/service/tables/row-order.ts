@@ -46,6 +46,13 @@ export class RowOrder {
   }
 
   /** `old` is the present row at this key. `undefined` stands for no row. */
+  /** The row after a key, or the first one. A `get` of it then needs no second search, which on disk is a read. */
+  after(key: TreeKey | undefined): ReturnType<Tree["after"]> {
+    const pair = this.tree.after(key);
+    if (pair !== undefined) [this.#lastKey, this.#lastText] = pair;
+    return pair;
+  }
+
   set(key: TreeKey, old: RowText | undefined, text: RowText | undefined): void {
     this.tree.replace(key, old, text);
     this.#lastKey = key;

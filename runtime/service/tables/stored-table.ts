@@ -175,8 +175,10 @@ export class StoredTable {
     listener?: ChangeListener,
     version?: number,
   ): void {
+    const hasDerived = this.indexes.size > 0 || this.groups !== undefined;
+    const stored = hasDerived && old !== undefined ? this.decodeStored(old) : undefined;
     if (!this.isSystem) {
-      const from = old === undefined ? undefined : (this.versions.only ?? this.versionOf(old));
+      const from = old === undefined ? undefined : (this.versions.only ?? stored?.version ?? this.versionOf(old));
       const to = text === undefined ? undefined : (version ?? this.versionOf(text));
       if (from !== to && from !== undefined) this.versions.add(from, -1);
       if (from !== to && to !== undefined) this.versions.add(to, 1);
@@ -192,8 +194,8 @@ export class StoredTable {
     this.rows.set(key, old, text);
     listener?.changed(this.rows.name, keyText(key));
     if (old === undefined || text === undefined) listener?.changed(this.sizeTopic);
-    if (this.indexes.size === 0 && this.groups === undefined) return;
-    const before = old === undefined ? undefined : this.decode(old);
+    if (!hasDerived) return;
+    const before = stored && rowIn(stored.message);
     const after = text === undefined ? undefined : (row ?? this.decode(text));
     if (old !== undefined) this.groups?.count(before as Row, old, -1);
     if (text !== undefined) this.groups?.count(after as Row, text, 1);
