@@ -63,8 +63,8 @@ class BlockingClient[Message, OneWay]:
     def _call(
         self, method: str, message: object, chooses_id: bool, timeout: float | None, more: Iterable[Any] | None = None
     ) -> Any:
-        if more is None:
-            return self._thread.wait_for(self._client._call(method, message, chooses_id, timeout))
+        if more is None or _is_ready(more):
+            return self._thread.wait_for(self._client._call(method, message, chooses_id, timeout, more))
         requests = _Requests(more)
 
         async def call() -> Any:
@@ -79,7 +79,9 @@ class BlockingClient[Message, OneWay]:
     def _stream(
         self, method: str, message: object, chooses_id: bool, timeout: float | None, more: Iterable[Any] | None = None
     ) -> BlockingAnswers[Any]:
-        source = None if more is None else _Requests(more).take_from_thread(contextvars.copy_context())
+        source = (
+            more if more is None or _is_ready(more) else _Requests(more).take_from_thread(contextvars.copy_context())
+        )
 
         async def start() -> Answers[Any]:
             return self._client._stream(method, message, chooses_id, timeout, source)
@@ -162,6 +164,11 @@ class _Requests:
                 yield message
         finally:
             self.stop()
+
+
+def _is_ready(requests: Iterable[Any]) -> bool:
+    """Whether the loop can take the requests itself, which saves two switches of threads for each."""
+    return type(requests) in (list, tuple)
 
 
 _END = object()
