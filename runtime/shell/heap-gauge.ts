@@ -53,16 +53,6 @@ export function tolerateFullHeap(): void {
   });
 }
 
-/**
- * Keeps long answers from causing full collections. V8 14 starts one after each 64 MB of new buffers, and each visits the whole
- * state. With this flag, buffers count like other garbage, whose allowance grows with the heap. Later versions of V8 do that by
- * themselves (https://issues.chromium.org/issues/361124432). It affects the whole process.
- */
-export function countBuffersWithHeap(): void {
-  if (process.versions.v8.startsWith("14.") && !nodeFlags().includes(BUFFERS_WITH_HEAP))
-    setFlagsFromString(`--${BUFFERS_WITH_HEAP}`);
-}
-
 type Collect = (options: { readonly type: "minor" | "major" }) => void;
 
 /** V8 gives the function only to contexts that are created while the flag is set. */
@@ -114,7 +104,7 @@ function flagValue(name: string): number | undefined {
   return Number.parseInt(rests.at(-1) ?? "", 10) || undefined;
 }
 
-function nodeFlags(): string {
+export function nodeFlags(): string {
   return `${process.env["NODE_OPTIONS"] ?? ""} ${process.execArgv.join(" ")}`.replaceAll("_", "-");
 }
 
@@ -125,7 +115,6 @@ let limitBytes: number | undefined;
 let last: Collection | undefined;
 
 const EARLY_ABORT = "detect-ineffective-gcs-near-heap-limit";
-const BUFFERS_WITH_HEAP = "external-memory-accounted-in-global-limit";
 const MiB = 2 ** 20;
 /** The largest default in any version of Node. */
 const YOUNG_BYTES_MAX = 192 * MiB;

@@ -1,13 +1,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "hawser/client";
 import { expect, onTestFinished, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { bytesOf } from "./workshop.ts";
 
-async function fullCollectionsWith(flags: readonly string[]): Promise<number> {
+async function fullCollectionsWith(flags: readonly string[], query = "long", cacheCount = 0): Promise<number> {
   const program = [join(import.meta.dirname, "long-answers.child.ts"), "--data", newDirectory()];
   const child = spawn(process.execPath, [...sourceFlags, ...flags, ...program], {
     stdio: ["ignore", "pipe", "inherit"],
@@ -15,13 +16,23 @@ async function fullCollectionsWith(flags: readonly string[]): Promise<number> {
   onTestFinished(() => void child.kill("SIGKILL"));
   const [address] = await once(child.stdout, "data");
   await using client = await connect({ members: { a: `${address}`.trim() } });
+  for (let count = 0; count < cacheCount; count++) await client.query(bytesOf("cache"));
+  // The server looks at its buffers once a second.
+  if (cacheCount > 0) await delay(2_500);
   await client.query(bytesOf("collections"));
   for (let round = 0; round < 100; round++)
-    await Promise.all(Array.from({ length: 32 }, () => client.query(bytesOf("long"))));
+    await Promise.all(Array.from({ length: 32 }, () => client.query(bytesOf(query))));
   return (await client.query(bytesOf("collections")))[0] as number;
 }
 
 test("long answers do not make a server collect its whole state again and again", async () => {
   expect(await fullCollectionsWith(["--no-external-memory-accounted-in-global-limit"])).toBeGreaterThan(5);
   expect(await fullCollectionsWith([])).toBeLessThanOrEqual(2);
+});
+
+test("nor do live buffers that take more than the heap's limit", async () => {
+  const smallHeap = "--max-old-space-size=400";
+  const flag = "--external-memory-accounted-in-global-limit";
+  expect(await fullCollectionsWith([smallHeap, flag], "garbage", 10)).toBeGreaterThan(5);
+  expect(await fullCollectionsWith([smallHeap], "garbage", 10)).toBeLessThanOrEqual(2);
 });
