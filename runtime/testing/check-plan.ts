@@ -2,8 +2,6 @@ import type { TestSnapshot } from "./test-member.ts";
 
 /** An entry or a query, as far as the plan needs to know it. */
 export interface PlannedStep {
-  /** Steps of the same kind probably run the same code: they have the same types of records, commands or query. */
-  readonly kind: string;
   /** Whether it is an entry without records, as those of `advance` are. */
   readonly isTick: boolean;
   /** Whether it changes the version, the format or the limits of the service. */
@@ -16,9 +14,6 @@ export interface PlannedStep {
  */
 export class CheckPlan {
   readonly #isService: boolean;
-  /** The pairs of kinds that have followed each other in a large state. */
-  readonly #successions = new Set<string>();
-  #lastKind = "";
   #stateBytes = 0;
   #stepsSinceRestart = 0;
   #ticksInRow = 0;
@@ -34,19 +29,11 @@ export class CheckPlan {
   }
 
   /** Counts a step. Returns whether it must run on a twin that has just restarted, and get all checks at once. */
-  isStrict({ kind, isTick, changesRules }: PlannedStep): boolean {
-    const succession = `${this.#lastKind}\n${kind}`;
-    const isSmall = this.#stateBytes <= SMALL_STATE_BYTES;
-    this.#lastKind = kind;
+  isStrict({ isTick, changesRules }: PlannedStep): boolean {
     this.#stepsSinceRestart += 1;
     this.#ticksInRow = isTick ? this.#ticksInRow + 1 : 0;
-    if (changesRules) return true;
-    if (this.#isService) return isSmall && this.#ticksInRow <= STRICT_TICKS_MAX;
-    if (isSmall) return true;
-    // A forgotten field shows only if a restart comes between the call that writes it and the one that reads it.
-    if (this.#successions.has(succession)) return false;
-    this.#successions.add(succession);
-    return true;
+    if (changesRules || !this.#isService) return true;
+    return this.#stateBytes <= SMALL_STATE_BYTES && this.#ticksInRow <= STRICT_TICKS_MAX;
   }
 
   restarted({ chunks }: TestSnapshot): void {

@@ -18,7 +18,6 @@ import type { AdminCommand, AdminCommandDone } from "../protocol/replicated/syst
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { viewOf } from "../server/snapshots/snapshot.ts";
 import { describe } from "../shell/check-options.ts";
-import { inNextTurn, type Turn } from "../shell/next-turn.ts";
 import { ownZones } from "../shell/zone-rules.ts";
 import { StateMachineFault } from "./fault.ts";
 import { withoutRandomness } from "./randomness-traps.ts";
@@ -46,7 +45,6 @@ export class TestLog {
   readonly #active = new Set<SessionId>();
   readonly #requests: { readonly requestId: number; readonly request: MemberRequest }[] = [];
   #twin: Twin | undefined;
-  #verification: Turn | undefined;
   /** Begins with the first entry that the test writes. */
   #jobs: TestJobs | undefined;
   /** The effects of the entries of the present step. */
@@ -211,41 +209,18 @@ export class TestLog {
     return this.#step(async () => this.#twin?.query(payload, session) ?? this.member.query(payload, session));
   }
 
-  /** See `Twin.announce`. */
-  announce(call: unknown): void {
-    this.#twin?.announce(call);
-  }
-
   #step<Result>(run: () => Promise<Result>): Promise<Result> {
     this.#open = undefined;
     const result = this.#lastStep.then(async () => {
       if (this.#fault !== undefined) throw this.#fault;
       const value = await run();
       await this.#beginJobs();
-      if (this.#twin?.hasOpenChecks) this.#verifyInNextTurn(this.#twin);
       return value;
     });
     this.#lastStep = result.catch((error: unknown) => {
       this.#fault = error;
     });
     return result;
-  }
-
-  /**
-   * No call ends a test, so the twin completes its checks whenever the test lets the event loop run, which the steps
-   * themselves never do. No caller waits for that, so an unhandled rejection fails the run.
-   */
-  #verifyInNextTurn(twin: Twin): void {
-    this.#verification ??= inNextTurn(() => {
-      this.#lastStep = this.#lastStep.then(async () => {
-        this.#verification = undefined;
-        if (this.#fault !== undefined || !twin.hasOpenChecks) return;
-        await twin.verify().catch((error: unknown) => {
-          this.#fault = error;
-          void Promise.reject(error);
-        });
-      });
-    });
   }
 
   async #commit(own: readonly LogRecord[]): Promise<readonly StateEffect[]> {

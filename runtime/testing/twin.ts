@@ -3,9 +3,9 @@
  * states are compared, and the twin restarts from a snapshot, as often as `CheckPlan` says: for a small state at each step.
  * The steps between two restarts are kept, so that other members can repeat them.
  *
- * A service loses no check by that. Its rows are in the digest of each entry, hawser writes its snapshots, and only its
- * handlers can hide state, so the twin takes those of a new service after each entry. The state of another state machine
- * shows only in snapshots, so its test must end with `verify`.
+ * Only a service restarts less often. Its rows are in the digest of each entry, hawser writes its snapshots, and only its
+ * handlers can hide state. So after each entry the twin takes those of a new service, and gives them new objects for the tables
+ * and the session. Another state machine shows its state only in snapshots, and needs a restart at each step.
  */
 import type { ClientCodec } from "../client/codec.ts";
 import { migratorOf } from "../protocol/replicated/migrator.ts";
@@ -13,8 +13,7 @@ import type { AppliedEntry, StateEffect } from "../protocol/replicated/replicate
 import type { SessionInfo, StateMachine } from "../protocol/replicated/state-machine.ts";
 import { OPERATOR_SESSION } from "../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { type SnapshotView, viewOf } from "../server/snapshots/snapshot.ts";
-import { replaceProperty } from "../shell/replace-property.ts";
+import { viewOf } from "../server/snapshots/snapshot.ts";
 import { CheckPlan, type PlannedStep } from "./check-plan.ts";
 import { inOtherZone, withImitatedDate } from "./other-locale.ts";
 import { type QueryRun, type Surround, snapshotOf, TestMember, type TestSnapshot } from "./test-member.ts";
@@ -36,7 +35,6 @@ export class Twin {
   readonly #make: () => StateMachine;
   readonly #codec: ClientCodec;
   readonly #usesOtherLocale: boolean;
-  readonly #isService: boolean;
   readonly #plan: CheckPlan;
   /** A member that falls behind, and so gets snapshots while it has an older state. */
   readonly #straggler: TestMember;
@@ -44,12 +42,6 @@ export class Twin {
   /** The state at the last restart, and the steps since. */
   #snapshot: TestSnapshot | undefined;
   #steps: Step[] = [];
-  /** The last state that has passed all checks, and the number of those steps that it includes. */
-  #verified: { readonly snapshot: TestSnapshot; readonly stepCount: number } | undefined;
-  /** A view of that state, which stays open while entries are applied. */
-  #view: SnapshotView | undefined;
-  /** The types of the commands or the query of the next step. */
-  readonly #callTypes = new Set<unknown>();
   /** Whether the twin has used a subclass of `Date` in these steps. */
   #hasMetSubclass = false;
 
@@ -58,20 +50,9 @@ export class Twin {
     this.#make = make;
     this.#codec = codec;
     this.#usesOtherLocale = isAbroad;
-    this.#isService = isPlainService(first.stateMachine);
-    this.#plan = new CheckPlan(this.#isService);
+    this.#plan = new CheckPlan(isPlainService(first.stateMachine));
     this.#twin = this.#newMember();
     this.#straggler = this.#newMember();
-  }
-
-  /** Whether `verify` could find a bug in the application's code. */
-  get hasOpenChecks(): boolean {
-    return !this.#isService && this.#steps.length > (this.#verified?.stepCount ?? 0);
-  }
-
-  /** Takes a command or query of the next step, as the test has given it. Raw bytes usually begin with their type. */
-  announce(call: unknown): void {
-    this.#callTypes.add(ArrayBuffer.isView(call) ? Reflect.get(call, 0) : Object(call).type);
   }
 
   /** Applies an entry on both members, and returns the effects of `applyFirst`. Each gets bytes of its own from `read`. */
@@ -80,9 +61,9 @@ export class Twin {
     const entry = read();
     const hasDeadline = (first.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY) <= entry.proposedAt;
     const changesRules = entry.service?.some(({ type }) => type !== "Wake") ?? false;
-    const kind = [hasDeadline, ...new Set(entry.records.map(({ type }) => type))].join();
-    const isStrict = await this.#prepare({ kind, isTick: entry.records.length === 0, changesRules });
-    if (this.#verified !== undefined && first.stateMachine.snapshotView !== undefined) this.#view ??= viewOf(first);
+    const isStrict = await this.#prepare({ isTick: entry.records.length === 0, changesRules });
+    const hasView = isStrict && this.#snapshot !== undefined && first.stateMachine.snapshotView !== undefined;
+    const view = hasView ? viewOf(first) : undefined;
     const effects = applyFirst(entry);
     // This comes before the twin's turn, which would hide a state that both members share.
     const after = isStrict ? await snapshotOf(viewOf(first)) : undefined;
@@ -95,16 +76,18 @@ export class Twin {
     });
     const isOrder = entry.records.some(({ sessionId }) => sessionId === OPERATOR_SESSION);
     const isRefused = !hasDeadline && !isOrder && entry.service === undefined && effects.every(isRefusal);
-    this.#steps.push({ type: isRefused ? "refusal" : "change", run });
+    if (view !== undefined) expectSame(this.#snapshot, await snapshotOf(view), VIEW_CHANGED);
+    const renew = (member: TestMember) => this.#renew(member, entry);
+    this.#steps.push({ type: isRefused ? "refusal" : "change", run, renew });
     if (after !== undefined) await this.#restartAfterSteps(after);
     else if (!isTwinRight || this.#plan.isRestartDue) await this.#restartAfterSteps(await this.#commonState());
-    else this.#renewHandlers(this.#twin);
+    else renew(this.#twin);
     return effects;
   }
 
   /** Runs a query on both members, and returns the run of the first one. */
   async query(payload: Uint8Array, session: SessionInfo): Promise<QueryRun> {
-    const isStrict = await this.#prepare({ kind: "query", isTick: false, changesRules: false });
+    const isStrict = await this.#prepare({ isTick: false, changesRules: false });
     const run = (member: TestMember) => member.query(payload, session);
     const own = run(this.#first);
     await this.#compare(run, (twins) => expectSameAnswer(this.#codec, own, twins));
@@ -122,24 +105,12 @@ export class Twin {
     this.#twin = await this.#restoredTwin(snapshot);
     this.#snapshot = snapshot;
     this.#steps = [];
-    this.#verified = { snapshot, stepCount: 0 };
     this.#plan.restarted(snapshot);
-  }
-
-  /** Makes the checks of a restart now. The twin runs on, so the later restarts do not depend on this call. */
-  async verify(): Promise<void> {
-    const snapshot = await this.#commonState();
-    await this.#checkSteps(snapshot);
-    await this.#restoredTwin(snapshot);
-    this.#verified = { snapshot, stepCount: this.#steps.length };
   }
 
   /** Returns whether the next step is strict. It then is the only one since a restart. */
   async #prepare(step: PlannedStep): Promise<boolean> {
-    const kind = [step.kind, ...this.#callTypes].join();
-    this.#callTypes.clear();
-    // `#checkSteps` could not leave out the refused commands of a frozen state machine.
-    const isStrict = this.#plan.isStrict({ ...step, kind }) || !Object.isExtensible(this.#first.stateMachine);
+    const isStrict = this.#plan.isStrict(step);
     if (isStrict && this.#steps.length > 0) await this.#restartAfterSteps(await this.#commonState());
     if (this.#steps.length === 0) this.#hasMetSubclass = false;
     return isStrict;
@@ -156,37 +127,10 @@ export class Twin {
   }
 
   async #restartAfterSteps(snapshot: TestSnapshot): Promise<void> {
-    await this.#checkSteps(snapshot);
+    for (const type of ["query", "refusal"] as const)
+      if (this.#steps.every((step) => step.type === type))
+        expectSame(this.#snapshot, snapshot, this.#located(CHANGED_BY[type]));
     await this.restart(snapshot);
-  }
-
-  /** Checks that the steps which have led to this state have left alone what they must not change. */
-  async #checkSteps(after: TestSnapshot): Promise<void> {
-    for (const type of ["query", "refusal"] as const) {
-      const count = this.#steps.filter((step) => step.type === type).length;
-      const problem = this.#located(CHANGED_BY[type]);
-      if (count === this.#steps.length) expectSame(this.#snapshot, after, problem);
-      else if (count > 0 && !this.#isService) expectSame(await this.#stateWithout(type), after, problem);
-    }
-    const view = this.#view;
-    this.#view = undefined;
-    if (view !== undefined) expectSame(this.#verified?.snapshot, await snapshotOf(view), this.#located(VIEW_CHANGED));
-  }
-
-  /** The state that the steps give if the state machine does not see those of one type. */
-  async #stateWithout(omitted: keyof typeof CHANGED_BY): Promise<TestSnapshot> {
-    const member = this.#newMember(0, (call) => call());
-    if (this.#snapshot !== undefined) await member.restore(this.#snapshot);
-    for (const { type, run } of this.#steps) {
-      if (type !== omitted) run(member);
-      else if (type === "refusal") {
-        // The member needs the entry itself, because a refused command uses up its request id.
-        const putBack = replaceProperty(member.stateMachine, "apply", { value: refuse });
-        run(member);
-        putBack();
-      }
-    }
-    return snapshotOf(viewOf(member));
   }
 
   async #restoredTwin(snapshot: TestSnapshot): Promise<TestMember> {
@@ -198,9 +142,10 @@ export class Twin {
     return twin;
   }
 
-  /** Makes a service forget the variables of its handlers, as a restart would. */
-  #renewHandlers({ stateMachine }: TestMember): void {
-    if (this.#isService) migratorOf(stateMachine)?.takeHandlersOf(this.#make());
+  /** Makes a service forget what its handlers have remembered, in variables or by the objects that they got, as a restart would. */
+  #renew({ stateMachine, replicated }: TestMember, { records }: AppliedEntry): void {
+    migratorOf(stateMachine)?.takeHandlersOf(this.#make());
+    for (const { sessionId } of records) replicated.sessions.get(sessionId)?.renewInfo();
   }
 
   /**
@@ -235,9 +180,9 @@ export class Twin {
   /** Takes a new member through all that the twin has done since its restart. */
   async #afterSteps(member: TestMember): Promise<TestMember> {
     if (this.#snapshot !== undefined) await member.restore(this.#snapshot);
-    for (const { type, run } of this.#steps) {
+    for (const { run, renew } of this.#steps) {
       run(member);
-      if (type !== "query") this.#renewHandlers(member);
+      renew?.(member);
     }
     return member;
   }
@@ -245,7 +190,7 @@ export class Twin {
   /** Adds where to look, unless the problem can only come from the last step. */
   #located(problem: string): string {
     if (this.#steps.length <= 1) return problem;
-    return `${problem}. The state is large, so the cause is any call after entry ${this.#verified?.snapshot.index}; with a small state that call itself fails`;
+    return `${problem}. The state is large, so the cause is any call after entry ${this.#snapshot?.index}; with a small state that call itself fails`;
   }
 
   readonly #imitating: Surround = (run) =>
@@ -266,6 +211,7 @@ interface Step {
   /** Only a `change` may change the state machine. */
   readonly type: "change" | keyof typeof CHANGED_BY;
   run(member: TestMember): unknown;
+  renew?(member: TestMember): void;
 }
 
 /** Whether `service()` has made it, and no code has wrapped or replaced one of its methods. */
@@ -282,10 +228,6 @@ async function expectState(expected: TestSnapshot | undefined, member: TestMembe
 function isRefusal(effect: StateEffect): boolean {
   if (effect.type === "stateMachineError") return effect.call === "apply";
   return effect.type === "refused" || effect.type === "requestRefused" || effect.type === "acknowledged";
-}
-
-function refuse(): never {
-  throw new Error("the command was refused");
 }
 
 /** More than a year, and no whole number of days, hours or seconds. So the skew stays visible however the time is rounded. */

@@ -1,6 +1,6 @@
 /** The twin of a service with many rows rarely restarts, and still fails at the call that has a bug. */
 import { randomUUID } from "node:crypto";
-import { testService } from "hawser/testing";
+import { testMachine, testService } from "hawser/testing";
 import { describe, expect, test } from "vitest";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { type Handlers, type Service, service } from "./generated/server.ts";
@@ -8,7 +8,7 @@ import { type Handlers, type Service, service } from "./generated/server.ts";
 /** Gives the text that a handler stores or answers. Each service gets a new one. */
 type Flaw = () => (place: "command" | "query" | "timer", text: string) => string;
 
-function notes(flaw: Flaw = () => (_place, text) => text): Service {
+function notes(flaw: Flaw = () => (_place, text) => text, commands: Partial<Handlers["commands"]> = {}): Service {
   const textAt = flaw();
   const handlers: Handlers = {
     commands: {
@@ -19,6 +19,7 @@ function notes(flaw: Flaw = () => (_place, text) => text): Service {
       Tick({ everyMs }, { timers }) {
         timers.ticks.repeat(1, { everyMs });
       },
+      ...commands,
     },
     queries: { Read: ({ id }, { tables }) => ({ text: textAt("query", tables.notes.get(id)?.text ?? "") }) },
     timers: {
@@ -107,6 +108,26 @@ describe.each([0, 2_000])("with %i rows, the call fails that shows", (rowCount) 
     };
   }
 
+  test.each([
+    ["the tables", ({ tables }) => tables],
+    ["a table", ({ tables }) => tables.notes],
+    ["the session", ({ session }) => session],
+  ] as [string, (context: Parameters<Handlers["commands"]["Put"]>[1]) => object][])(
+    "a count that is kept by %s",
+    async (_, keyOf) => {
+      const counts = new WeakMap<object, number>();
+      const Put: Handlers["commands"]["Put"] = ({ id }, context) => {
+        const count = (counts.get(keyOf(context)) ?? 0) + 1;
+        counts.set(keyOf(context), count);
+        context.tables.notes.put({ id, text: `${count}` });
+      };
+      const machine = await testService(() => notes(undefined, { Put }), { rows: rowsUpTo(rowCount) });
+      const session = await machine.session();
+      await session.submit({ type: "Put", id: 1, text: "" });
+      await expect(session.submit({ type: "Put", id: 1, text: "" })).rejects.toThrow("a restarted member");
+    },
+  );
+
   test("a variable between two commands", async () => {
     const { put } = await begin(remembering("command"));
     await put("remember");
@@ -165,4 +186,24 @@ test("the twin of a wrapped service restarts, because the wrapper can hide state
   await expect(session.submit({ type: "Put", id: 1, text: "second" })).rejects.toThrow(
     "a restarted member makes other",
   );
+});
+
+test("a field that the snapshot of a large custom state machine forgets shows at the first call that it affects", async () => {
+  const machine = await testMachine(() => {
+    let discount = 0;
+    return {
+      apply(command) {
+        discount = command[0] ?? discount;
+        return Uint8Array.of(100 - discount);
+      },
+      query: (query) => query,
+      snapshot: () => [new Uint8Array(200_000)],
+      async restore(chunks) {
+        for await (const _ of chunks);
+      },
+    };
+  });
+  const session = await machine.session();
+  for (const command of [[0], [], [0], [], [10]]) await session.submit(Uint8Array.from(command));
+  await expect(session.submit(new Uint8Array(0))).rejects.toThrow("on a restarted member");
 });

@@ -144,6 +144,7 @@ export class ServiceMigrator implements Migrator {
   takeHandlersOf(service: StateMachine): void {
     const { functions, definition } = (migratorOf(service) as ServiceMigrator).#code;
     this.#code.functions.takeFunctionsOf(functions);
+    this.#database.tables = this.#database.newTables();
     if (definition.conversions !== undefined)
       this.#code.definition.conversions?.takeFunctionsOf(definition.conversions);
   }
