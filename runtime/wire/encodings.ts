@@ -1,4 +1,5 @@
-import { decodeUtf8, encodeUtf8, readShortAscii, shortReadMax, writeShortAscii } from "#wire-platform";
+import { decodeUtf8, readShortAscii, shortReadMax, writeShortAscii } from "#wire-platform";
+import { putUtf8 } from "./strings.ts";
 import type { Target } from "./target.ts";
 import { invalidText, invalidValue, lengthOutOfRange } from "./wire-error.ts";
 
@@ -109,11 +110,6 @@ export const escapedUtf8: Encoding = {
     return end;
   },
 };
-
-/** A text that is too long for its fixed size can reach beyond the memory. It is refused by its length afterwards. */
-function putUtf8(bytes: Uint8Array, at: number, text: string): number {
-  return at + (at < bytes.length ? encodeUtf8(text, bytes, at) : text.length);
-}
 
 /** The bytes of the character at `at` (RFC 3629, 4); 0 if there is none, or if it stands for a byte. */
 function characterSize(bytes: Uint8Array, at: number, end: number): number {

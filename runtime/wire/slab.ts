@@ -14,7 +14,7 @@
 import { keepInThread, newMemory } from "#wire-platform";
 import type { WrittenFrame } from "./own-type.ts";
 import { hasFormerRules } from "./stored-rules.ts";
-import { isBytes } from "./strings.ts";
+import { characterBytesMax, isBytes } from "./strings.ts";
 import type { Target } from "./target.ts";
 import { frameTooLarge, fromFrameStart, invalidValue, noRoom } from "./wire-error.ts";
 
@@ -115,7 +115,8 @@ export class Slab implements Target, WrittenFrame {
       // The shared memory stays in use.
       shared = new Slab(this.bytes, "results");
       shared.used = this.used;
-      this.#moveTo(new Slab(newMemory(size), "result"));
+      // With these spare bytes, `putUtf8` need not measure a long text at the frame's end again.
+      this.#moveTo(new Slab(newMemory(size + characterBytesMax), "result"));
     } else {
       this.#moveTo(newSharedSlab());
     }

@@ -10,6 +10,8 @@ const shortWriteMax = 40;
 /** The same for bytes. */
 const shortCopyMax = 8;
 
+export const characterBytesMax = 4;
+
 /** Number of map keys in a list of recent ones, a power of two. A protocol's maps use only a few names. */
 const recentKeysMax = 256;
 
@@ -115,11 +117,20 @@ export function writeString(target: Target, start: number, value: string, path: 
 
 /** Writes a text that is long or not ASCII. */
 export function writeLongString(target: Target, start: number, value: string, path: string, at: number): number {
-  const size = encodeUtf8(value, target.bytes, start);
+  const size = putUtf8(target.bytes, start, value) - start;
   // If there are as many bytes as characters, the text is ASCII and needs no further check.
   if (size !== value.length && !value.isWellFormed())
     throw invalidValue(path, at, value, "a string without lone surrogates");
   return start + size;
+}
+
+/**
+ * Writes a text, and returns where it ends. One that is too long for its fixed size can reach beyond the memory, where the platform
+ * stops before a character. The result is then its true end, so that its length gets it refused.
+ */
+export function putUtf8(bytes: Uint8Array, at: number, text: string): number {
+  const end = at < bytes.length ? at + encodeUtf8(text, bytes, at) : at;
+  return end + characterBytesMax <= bytes.length ? end : at + utf8Size(text);
 }
 
 /**

@@ -85,3 +85,15 @@ describe("bytes", () => {
     expect(wire.isBytes({ [Symbol.toStringTag]: "Uint8Array", length: 1 })).toBe(false);
   });
 });
+
+test.each(["a".repeat(50), "é".repeat(5), "abcdef€", "abcde😀"])(
+  "the text %s is too long for 8 bytes, also where the memory ends behind them",
+  (text) => {
+    for (let spare = 0; spare < 6; spare++) {
+      const target = wire.targetOf(new Uint8Array(8 + spare));
+      const refusal = `has a length of ${Buffer.byteLength(text)} bytes`;
+      expect(() => wire.writeFilled(target, 0, text, 8, 0, "X.s", 0)).toThrow(refusal);
+      expect(wire.escapedUtf8.write(target.bytes, 0, text)).toBe(Buffer.byteLength(text));
+    }
+  },
+);
