@@ -89,7 +89,7 @@ class VersionForms {
       case "absent":
         return absent(layout[1] ?? noValue);
       case "ignored":
-        return small.ignored(layout[1] ?? noValue);
+        return { ...small.ignored(layout[1] ?? noValue), isOmitted: true };
       case "optional":
         return small.optional(this.of(layout[1]));
       case "text":
@@ -161,6 +161,7 @@ function noValue(): undefined {
 
 function absent(makeDefault: () => unknown): Form {
   return {
+    isOmitted: true,
     read: makeDefault,
     write(frame, value) {
       if (value !== undefined && !isEqual(value, makeDefault())) throw notInVersion("", frame.at, value, frame.version);
@@ -186,10 +187,19 @@ function limited(form: Form, { range, length, characters, count, finite, not, pa
     (!finite || Number.isFinite(value)) &&
     (!pattern || pattern.test(value as string)) &&
     !not?.includes(String(value));
-  return small.checked(form, (at, value) => {
+  const check = (at: number, value: unknown): void => {
     if (value === undefined || !isValid(value))
       throw invalidValue("", at, value, "a value within the limits of its type");
-  });
+  };
+  return {
+    read: small.checked(form, check).read,
+    write(frame, value) {
+      const { at } = frame;
+      // The form refuses a value of another type, on which the limits could throw.
+      form.write(frame, value);
+      check(at, value);
+    },
+  };
 }
 
 function nested(form: Form, depthMax: number): Form {

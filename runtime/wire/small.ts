@@ -21,6 +21,8 @@ export type { EncodedFrame } from "./encoded-frame.ts";
 export interface Form<Value> {
   read(frame: Frame): Value;
   write(frame: Frame, value: Value): void;
+  /** Whether a field of this form is left out if it has no value. */
+  readonly isOmitted?: true;
 }
 
 type Fields = Readonly<Record<string, Form<unknown>>>;
@@ -80,6 +82,8 @@ function number<Value extends number | bigint>(
       // A view converts what does not fit, and throws at a bigint in place of a number.
       if (typeof value === typeof get(frame.view, at)) set(frame.view, at, value);
       if (get(frame.view, at) !== value) throw invalidValue("", at, value, `an integer of ${size} bytes`);
+      if (typeof value === "number" && !Number.isSafeInteger(value))
+        throw outOfRange("", at, value, "which is no safe integer");
     },
   };
 }
@@ -387,7 +391,11 @@ export function struct<Value extends object>(fields: Fields, type?: string): For
   return {
     read(frame) {
       const value: Record<string, unknown> = type === undefined ? {} : { type };
-      for (const [name, form] of Object.entries(fields)) inside(`.${name}`, () => (value[name] = form.read(frame)));
+      for (const [name, form] of Object.entries(fields))
+        inside(`.${name}`, () => {
+          const field = form.read(frame);
+          if (field !== undefined || !form.isOmitted) value[name] = field;
+        });
       return value as Value;
     },
     write(frame, value) {

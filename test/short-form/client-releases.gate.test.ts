@@ -50,6 +50,12 @@ test("all kinds of change", async () => {
   await project.edit("  Old: { args: { data: bytes } }\n", "", "  Print: { args: { text: string } }\n", "").release();
   await project.edit(", at: time?", "", "queries:", "queries:\n  New: { returns: { data: bytes } }").release();
   const folder = await expectSameAsCodec(project);
+  const { command } = (await import(join(folder, "client-codec.ts"))).clientCodec(3);
+  const item = { id: 1, title: "a", status: "Open", stock: 1, price: 1 };
+  const put = { type: "Put", key: "0b9e2c64-5d0f-4c1a-9a37-6a5f1f0d7e21", code: "ab", tags: ["a"], item };
+  expect(command.encode(put)).toBeInstanceOf(Uint8Array);
+  for (const wrong of [{ item: { ...item, id: 2 ** 53 } }, { item: { ...item, title: 7 } }, { key: `-${put.key}` }])
+    expect(() => command.encode({ ...put, ...wrong })).toThrow(WireError);
   expect(typeErrorsIn(folder, { allowImportingTsExtensions: true, noUnusedLocals: true })).toBe("");
 });
 
@@ -92,7 +98,7 @@ async function expectSameAsCodec(project: Project): Promise<string> {
   for (const { id, family, version, hex } of vectors) {
     const frame = bytesOf(hex);
     const expectSame = (what: string, use: (codec: Untyped) => unknown) =>
-      expect(outcomeOf(use, own), `${id} of release ${version}: ${what}`).toEqual(outcomeOf(use, whole));
+      expect(outcomeOf(use, own), `${id} of release ${version}: ${what}`).toStrictEqual(outcomeOf(use, whole));
     if (whole[family]?.decode) expectSame("decoded", (codec) => codec[family].decode(frame));
     for (const { number } of model.versions) {
       if (whole[family]?.reword) expectSame(`in release ${number}`, (codec) => codec[family].reword(frame, number));
