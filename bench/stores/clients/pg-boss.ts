@@ -43,7 +43,9 @@ function onCompletion(boss: PgBoss, listener: (id: string) => void): void {
   const execute = db.executeSql.bind(db);
   db.executeSql = async (text, ...rest) => {
     const result = await execute(text, ...rest);
-    if (text.includes("state = 'completed'")) for (const id of result.rows[0]?.ids ?? []) listener(id);
+    // Its maintenance mentions that state too, in several statements at once, which give a list of results.
+    const isCompletion = text.includes("state = 'completed'") && !Array.isArray(result);
+    if (isCompletion) for (const id of result.rows[0]?.ids ?? []) listener(id);
     return result;
   };
 }
