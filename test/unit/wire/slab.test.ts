@@ -37,10 +37,10 @@ test("results of one slab lie beside each other", () => {
   expect(reserve(100_000).bytes.length).toBeGreaterThanOrEqual(100_000);
 });
 
-test("a getter may encode other messages, in any way and of any size, while its own message is written", () => {
+test("a getter may encode other messages, in any way and of any size, while its own message is written", async () => {
   const sizes = fc.oneof(fc.nat(300), fc.integer({ min: 20_000, max: 70_000 }));
   const ways = fc.constantFrom("encode", "into", "tight", "length", "refused");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(ways, sizes), { minLength: 1, maxLength: 4 }), (levels) => {
       const results: [Uint8Array, object][] = [];
       const encodeLevel = (depth: number): void => {
