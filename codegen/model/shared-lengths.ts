@@ -24,7 +24,10 @@ export function conflictingLengths(frame: Step, version: VersionModel): readonly
   });
 }
 
-const omitsZeros = stepSearch((step) => step.kind === "scope" && step.trimmed !== undefined);
+/** Whether a step has a value with `trailingZeros: omit`. */
+export const omitsZeros: ReturnType<typeof stepSearch> = stepSearch(
+  (step) => step.kind === "scope" && step.trimmed !== undefined,
+);
 
 interface LengthUse {
   readonly name: string;

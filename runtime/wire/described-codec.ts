@@ -4,6 +4,7 @@
  */
 import type { EncodedFrame } from "./encoded-frame.ts";
 import * as small from "./small.ts";
+import { isEqual } from "./values.ts";
 import { invalidValue, notInVersion } from "./wire-error.ts";
 
 /** The frames of all releases. `hawser generate` writes it. */
@@ -167,12 +168,6 @@ function absent(makeDefault: () => unknown): Form {
       if (value !== undefined && !isEqual(value, makeDefault())) throw notInVersion("", frame.at, value, frame.version);
     },
   };
-}
-
-function isEqual(one: unknown, other: unknown): boolean {
-  if (typeof one !== "object" || typeof other !== "object" || one === null || other === null)
-    return Object.is(one, other);
-  return Object.keys({ ...one, ...other }).every((key) => isEqual(Reflect.get(one, key), Reflect.get(other, key)));
 }
 
 function limited(form: Form, { range, length, characters, count, finite, not, pattern }: DescribedLimits): Form {

@@ -1,5 +1,8 @@
-/** A server with a large state. The query `long` has a long answer, `cache` keeps a large buffer, `garbage` makes short-lived objects, and `collections` counts the full ones since the last time. */
-import { GCProfiler } from "node:v8";
+/**
+ * A server with a large state. The query `long` has a long answer, `cache` keeps a large buffer, and `garbage` makes short-lived
+ * objects. `flags` gives a hash of V8's flags, and `collections` counts the full ones since the last time.
+ */
+import { cachedDataVersionTag, GCProfiler } from "node:v8";
 import { runService } from "hawser/run";
 
 const state = Array.from({ length: 2_000_000 }, (_, id) => ({ id, name: `account ${id}` }));
@@ -10,6 +13,7 @@ function query(bytes: Uint8Array): Uint8Array {
   const name = new TextDecoder().decode(bytes);
   if (name === "long") return new Uint8Array(200_000).fill(state.length);
   if (name === "cache") return Uint8Array.of(cache.push(new Uint8Array(100 * 2 ** 20)));
+  if (name === "flags") return new TextEncoder().encode(`${cachedDataVersionTag()}`);
   if (name === "garbage") return Uint8Array.of(state.slice(0, 20_000).map(({ id }) => ({ id })).length);
   const full = profiler?.stop().statistics.filter(({ gcType }) => gcType === "MarkSweepCompact");
   profiler = new GCProfiler();

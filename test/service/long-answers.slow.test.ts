@@ -1,12 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
-import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "hawser/client";
 import { expect, onTestFinished, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
-import { bytesOf } from "./workshop.ts";
+import { bytesOf, textOf } from "./workshop.ts";
+
+const FLAG = "--external-memory-accounted-in-global-limit";
 
 async function fullCollectionsWith(flags: readonly string[], query = "long", cacheCount = 0): Promise<number> {
   const program = [join(import.meta.dirname, "long-answers.child.ts"), "--data", newDirectory()];
@@ -16,9 +17,11 @@ async function fullCollectionsWith(flags: readonly string[], query = "long", cac
   onTestFinished(() => void child.kill("SIGKILL"));
   const [address] = await once(child.stdout, "data");
   await using client = await connect({ members: { a: `${address}`.trim() } });
+  const flagHash = async () => textOf(await client.query(bytesOf("flags")));
+  const before = await flagHash();
   for (let count = 0; count < cacheCount; count++) await client.query(bytesOf("cache"));
-  // The server looks at its buffers once a second.
-  if (cacheCount > 0) await delay(2_500);
+  // The server clears its own flag when it next looks at its buffers.
+  if (cacheCount > 0 && !flags.includes(FLAG)) await expect.poll(flagHash, { timeout: 30_000 }).not.toBe(before);
   await client.query(bytesOf("collections"));
   for (let round = 0; round < 100; round++)
     await Promise.all(Array.from({ length: 32 }, () => client.query(bytesOf(query))));
@@ -32,7 +35,6 @@ test("long answers do not make a server collect its whole state again and again"
 
 test("nor do live buffers that take more than the heap's limit", async () => {
   const smallHeap = "--max-old-space-size=400";
-  const flag = "--external-memory-accounted-in-global-limit";
-  expect(await fullCollectionsWith([smallHeap, flag], "garbage", 10)).toBeGreaterThan(5);
+  expect(await fullCollectionsWith([smallHeap, FLAG], "garbage", 10)).toBeGreaterThan(5);
   expect(await fullCollectionsWith([smallHeap], "garbage", 10)).toBeLessThanOrEqual(2);
 });

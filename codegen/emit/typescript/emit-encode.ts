@@ -1,7 +1,7 @@
 import type CodeBlockWriter from "code-block-writer";
 import type { Family, VersionModel } from "../../model/model.ts";
 import { pascalCase } from "../../model/naming.ts";
-import { stepSearch } from "../../model/step-search.ts";
+import { omitsZeros } from "../../model/shared-lengths.ts";
 import { headerOf, wireNumberOf } from "../../plan/frame-header.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
 import { type CodecFile, throwIf } from "./codec-file.ts";
@@ -88,5 +88,3 @@ function frameWriter(file: CodecFile, family: Family, maxSize: number | undefine
     body: (writer) => emitTry(writer, `target.failure(${error})`, () => emitWrite(writer)),
   }));
 }
-
-const omitsZeros = stepSearch((step) => step.kind === "scope" && step.trimmed !== undefined);
