@@ -13,6 +13,7 @@ import { chainOf, type LogFile, logPath } from "../../runtime/server/archive/nam
 import { treeOf } from "../../runtime/server/archive/read-tree.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
+import { copyStore } from "../support/copy-store.ts";
 import { desk } from "../support/desk.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { order } from "../support/operator-stage.ts";
@@ -61,7 +62,7 @@ test.each([true, false])(
     const client = await connect({ members: { a: (await server.serving()).address } });
     await order(client, "work");
     await server.freeze();
-    cpSync(at("data"), at("copy"), { recursive: true, filter: (path) => !path.endsWith(".sock") });
+    copyStore(at("data"), at("copy"));
     server.signal("SIGCONT");
     // These commands fill the first write-ahead file, so that the server removes it.
     while (readdirSync(at("copy")).every((name) => existsSync(at(`data/${name}`))))

@@ -1,4 +1,5 @@
 /** Which store may serve with an archive. Each test follows the advice that the refusal prints. */
+
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { relative } from "node:path";
@@ -11,6 +12,7 @@ import { Archive } from "../../runtime/server/archive/archive.ts";
 import { loggedText } from "../../runtime/telemetry/logged-text.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { freePort } from "../support/child-server.ts";
+import { copyStore } from "../support/copy-store.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { order } from "../support/operator-stage.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
@@ -213,7 +215,7 @@ describe.each([
     Object.assign(limits, { archiveLookMs: 20 });
     const original = await launch({ data: at("data"), ...settings });
     await until(() => original.events.includes("backupBegan"));
-    cpSync(at("data"), at("clone"), { recursive: true, filter: (path) => !path.endsWith(".sock") });
+    copyStore(at("data"), at("clone"));
     expect(await serveOnce("clone", "x", settings)).toBe("a,x");
     await expect(original.server.stopped).rejects.toMatchObject({ code: "ERR_STORE_OUTDATED" });
     expect(await serveOnce("clone", "y", settings)).toBe("a,x,y");

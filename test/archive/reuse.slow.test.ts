@@ -1,6 +1,7 @@
-import { cpSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { limits } from "hawser/server";
 import { beforeEach, expect, test } from "vitest";
+import { copyStore } from "../support/copy-store.ts";
 import { order } from "../support/operator-stage.ts";
 import { until } from "../support/until.ts";
 import { at, files, freshStage, KEY, removeOrigins, restore, restored, saying, start } from "./stage.ts";
@@ -86,7 +87,7 @@ test("a clone takes over from an original that has written more, and has stopped
   const { index } = await old.ship("a");
   // The original is idle once it has logged the check of that command.
   await until(() => old.server.appliedIndex > index && old.server.status().continuousBackup?.ageMs === 0);
-  cpSync(at("data"), at("new"), { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  copyStore(at("data"), at("new"));
   const first = await start("new");
   await first.ship("x");
   await first.stop();

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
 import { openRocksStore } from "../../runtime/state/files/rocks-store.ts";
 import { NoSpaceError } from "../../runtime/state/ordered-store.ts";
+import { copyStore } from "../support/copy-store.ts";
 import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { Project } from "../support/short-project.ts";
@@ -80,7 +81,7 @@ test("after a kill, a server starts on a disk without a free byte", async (conte
   await (await startLedger(original)).add(1_000);
   await expect.poll(() => statSync(join(original, "state/space-for-start")).size).toBe(7 * MiB);
   // The server runs in this process, so it writes nothing during the copy.
-  cpSync(original, data, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  copyStore(original, data);
   leave(0);
   expect(await (await startLedger(data)).count()).toBe(1_000);
 });

@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, rmSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,6 +9,7 @@ import { LmdbStore } from "../../runtime/engine/lmdb/lmdb-store.ts";
 import { DirectoryDisk } from "../../runtime/engine/lmdb/write-ahead-disk.ts";
 import { WriteAheadStore } from "../../runtime/engine/lmdb/write-ahead-store.ts";
 import { SingleMemberEngine } from "../../runtime/engine/single-member-engine.ts";
+import { copyStore } from "../support/copy-store.ts";
 import { bytes, Recorder } from "./recorder.ts";
 
 /** A new directory that is removed after the test. */
@@ -51,7 +52,7 @@ export function interruptedDisk(
 /** A new directory with what a kill would leave in `directory` now. No write may be under way. */
 export async function copyOf(directory: string): Promise<string> {
   const copy = await makeDirectory();
-  cpSync(directory, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  copyStore(directory, copy);
   return copy;
 }
 

@@ -6,6 +6,7 @@ import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-
 import type { LoadProgress } from "../../runtime/engine/consensus.ts";
 import { decodeCopyRecord } from "../../runtime/engine/etcd/store/copy-records.ts";
 import { limits } from "../../runtime/limits.ts";
+import { copyStore } from "../support/copy-store.ts";
 import { newDirectory } from "../support/directories.ts";
 import { type DiskCall, disturbDisk } from "../support/disk-faults.ts";
 import { administer, base64, describeWithEtcd, newPrefix } from "../support/real-etcd.ts";
@@ -118,7 +119,7 @@ describeWithEtcd("snapshots on the members' disks", () => {
     for (const name of ["first", "second", "third"]) await round(leader, members, name, 10);
     await service.until("log/", (keys) => keys[0] === "log/0000000000000022");
     const backup = service.directoryOf("backup");
-    cpSync(service.directoryOf("a"), backup, { recursive: true, filter: (name) => !name.endsWith(".sock") });
+    copyStore(service.directoryOf("a"), backup);
     for (const { engine, memberId } of members) {
       await engine.stop();
       rmSync(service.directoryOf(memberId), { recursive: true });

@@ -1,7 +1,6 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import {
-  cpSync,
   createReadStream,
   createWriteStream,
   existsSync,
@@ -33,6 +32,7 @@ import { plain } from "../../codegen/paint.ts";
 import { encodeCommandMessage, encodeSnapshotMessage } from "../../examples/counter/generated/codec.ts";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
+import { copyStore } from "../support/copy-store.ts";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { administer, base64, describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
@@ -390,7 +390,7 @@ async function expectIndexesOfServer(engine: () => ConsensusEngine, ...store: re
 async function crashed(...amounts: readonly number[]): Promise<string> {
   const [running, copy] = [newDirectory(), newDirectory()];
   await add(await serve(lmdbEngine({ directory: running })), ...amounts);
-  cpSync(running, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  copyStore(running, copy);
   writeFileSync(join(copy, "hawser-0a0b0c0d.sock"), "");
   return copy;
 }

@@ -1,7 +1,9 @@
 /** In 0.3.0 a `number` of the short form took NaN, and cursors depended on the names of fields. */
-import { cpSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { copyStore } from "../support/copy-store.ts";
 import { newDirectory } from "../support/directories.ts";
 import { runIn } from "../support/old-project.ts";
 import { describeWithReleasedSources, release030, runReleased } from "../support/released-code.ts";
@@ -62,7 +64,7 @@ describeWithReleasedSources(release030, "a project of 0.3.0 with a stored NaN", 
     oldHawser("generate", "--out", join(folder, "generated"), "--import-extension", ".ts");
     const printed = runIn(folder, main);
     const project = newDirectory(join(import.meta.dirname, "../tmp-"));
-    cpSync(folder, project, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+    copyStore(folder, project);
     return { project, printed };
   }
 

@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, rmSync, statSync, symlinkSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "hawser/client";
@@ -13,6 +13,7 @@ import {
 import { lmdbEngine } from "hawser/server/lmdb";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
+import { copyStore } from "../support/copy-store.ts";
 import { useLimits } from "../support/use-limits.ts";
 
 /** Tests new releases of a state machine on one machine. */
@@ -151,10 +152,7 @@ describe("in a replay", () => {
     onTestFinished(() => client.disconnect());
     await client.submit(bytes("A7"));
     await expect.poll(() => server.appliedIndex).toBe(3);
-    cpSync(join(folder, "data"), join(folder, "copy"), {
-      recursive: true,
-      filter: (path) => !statSync(path).isSocket(),
-    });
+    copyStore(join(folder, "data"), join(folder, "copy"));
     await expect(
       start(
         shop(() => 60, { version: 1 }),
@@ -233,7 +231,7 @@ test.each([5, 6] as const)("a refused entry stays refused without the option, in
   onTestFinished(() => client.disconnect());
   await client.submit(bytes("A7"));
   // As after a kill, no later entry shows that the command was answered. Refusing it would be a divergence otherwise.
-  cpSync(join(folder, "data"), join(folder, "copy"), { recursive: true, filter: (path) => !statSync(path).isSocket() });
+  copyStore(join(folder, "data"), join(folder, "copy"));
   const startCopy = (more = {}) =>
     start(
       shop(() => 0),

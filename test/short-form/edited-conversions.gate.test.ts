@@ -1,8 +1,9 @@
 /** A converted value that callers may have got does not change because `up` was edited. */
-import { cpSync } from "node:fs";
+
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, onTestFinished, test } from "vitest";
+import { copyStore } from "../support/copy-store.ts";
 import type { Untyped } from "../support/short-project.ts";
 import { twoReleases } from "../support/two-releases.ts";
 
@@ -39,8 +40,7 @@ async function storeWith(count: number) {
 }
 
 /** Leaves out the socket that locks the directory. */
-const copyRunning = (from: string, to: string) =>
-  cpSync(from, to, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+const copyRunning = (from: string, to: string) => copyStore(from, to);
 
 const original = (euros: number) => euros * 100;
 const reworded = (euros: number) => 10 * euros * 10;

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { copyStore } from "./copy-store.ts";
 import { sourceFlags } from "./node-flags.ts";
 import { runReleased } from "./released-code.ts";
 import { Project } from "./short-project.ts";
@@ -37,7 +38,7 @@ export class OldProject {
   /** A copy that finds today's hawser. */
   upgraded(): Project {
     const project = new Project("");
-    cpSync(this.folder, project.folder, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+    copyStore(this.folder, project.folder);
     rmSync(project.path("generated"), { recursive: true, force: true });
     return project;
   }

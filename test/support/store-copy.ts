@@ -1,11 +1,11 @@
-import { cpSync } from "node:fs";
 import { onTestFinished } from "vitest";
+import { copyStore } from "./copy-store.ts";
 import { newDirectory } from "./directories.ts";
 
 /** Copies a store's directory. No server can tell the copy from the original. */
 export function copyOfStore(directory: string): string {
   const copy = newDirectory();
-  cpSync(directory, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  copyStore(directory, copy);
   return copy;
 }
 

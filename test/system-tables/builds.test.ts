@@ -1,6 +1,5 @@
 /** A new version is built beside the active one, and takes effect at one entry or not at all. */
 
-import { cpSync } from "node:fs";
 import { connect } from "hawser/client";
 import { createServer, type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -11,6 +10,7 @@ import { altered } from "../support/altered-engine.ts";
 import { build, type Context, clubOf, count, mail, type Own, runner, schemaOf } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
 import { SharedLog } from "../support/shared-log.ts";
+import { copyOfStore } from "../support/store-copy.ts";
 import { until } from "../support/until.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { serve } from "./served-club.ts";
@@ -76,20 +76,13 @@ describe.each(["memory", "disk"] as const)("with the state in %s", (stateStorage
     await old.stop();
   }
 
-  /** What a kill would leave. */
-  function copyOf(directory: string): string {
-    const copy = newDirectory();
-    cpSync(directory, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
-    return copy;
-  }
-
   test("an error or a kill at any row leaves the store to the old code", async () => {
     const directory = await oldStore();
     for (const last of [0, 257, SIZE - 1]) {
       let killed = "";
       const failing = migration((id) => {
         if (id !== last) return;
-        killed = copyOf(directory);
+        killed = copyOfStore(directory);
         throw new Error("a flaw");
       });
       await expect(start(failing, directory)).rejects.toThrow(`the row [ ${last} ] of users: Error: a flaw`);
@@ -113,7 +106,7 @@ describe.each(["memory", "disk"] as const)("with the state in %s", (stateStorage
     await until(() => server.status().isRewriting !== true);
 
     const failing = migration(() => JSON.parse("{"));
-    expect(stateOf((await start(failing, copyOf(directory))).server)).toEqual(built);
+    expect(stateOf((await start(failing, copyOfStore(directory))).server)).toEqual(built);
   });
 
   test("each slice of a build at a start counts as progress, so the liveness probe passes", async () => {

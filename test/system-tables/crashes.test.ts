@@ -1,4 +1,3 @@
-import { cpSync } from "node:fs";
 import { connect } from "hawser/client";
 import type { ServerOptions, ServerReport } from "hawser/server";
 import type { Passes } from "hawser/service";
@@ -6,6 +5,7 @@ import { describe, expect, test, vi } from "vitest";
 import { readinessOf } from "../../runtime/admin/readiness.ts";
 import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { build, count, type Own, schemaOf, type Types } from "../support/club.ts";
+import { copyStore } from "../support/copy-store.ts";
 import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { type ServedClub, serve, TOKEN } from "./served-club.ts";
@@ -17,7 +17,7 @@ type Step = NonNullable<Passes<Types>["users"]>;
 /** What a kill would leave. */
 function crashed({ directory }: ServedClub): string {
   const copy = newDirectory();
-  cpSync(directory, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  copyStore(directory, copy);
   return copy;
 }
 

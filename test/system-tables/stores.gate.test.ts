@@ -1,4 +1,3 @@
-import { cpSync } from "node:fs";
 import { connect } from "hawser/client";
 import { type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -17,6 +16,7 @@ import {
   schemaOf,
   type Types,
 } from "../support/club.ts";
+import { copyStore } from "../support/copy-store.ts";
 import { newDirectory } from "../support/directories.ts";
 import { serveOlderVersions } from "../support/older-versions.ts";
 import { until } from "../support/until.ts";
@@ -30,7 +30,7 @@ const refused = (text: string) => ({ code: "ERR_STATE_MACHINE_VERSION", message:
 
 function newStore(copyOf?: string) {
   const directory = newDirectory();
-  if (copyOf !== undefined) cpSync(copyOf, directory, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  if (copyOf !== undefined) copyStore(copyOf, directory);
   async function start(
     built: BuiltService<Types>,
     own: Own = {},

@@ -1,11 +1,12 @@
 import { createHash, randomUUID } from "node:crypto";
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { limits, type ServerOptions } from "hawser/server";
 import { expect, test } from "vitest";
 import { SnapshotFiles } from "../../../runtime/engine/etcd/snapshots/snapshot-files.ts";
 import { openDirectorySource } from "../../../runtime/engine/inspection/index.ts";
 import { deferred } from "../../../runtime/shell/deferred.ts";
+import { copyStore } from "../../support/copy-store.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 import type { Build, Untyped } from "../../support/short-project.ts";
@@ -170,7 +171,7 @@ test("a job whose worker's session is lost runs again, and no session gets anoth
   await server.snapshot();
   Object.assign(limits, { snapshotChunkBytesMax });
   const killed = newDirectory();
-  cpSync(directory, killed, { recursive: true, filter: (path) => !statSync(path).isSocket() });
+  copyStore(directory, killed);
   expect((await runHawser(["log", killed, "--snapshot"])).stdout).toContain("Response");
   damage([join(killed, "data.mdb")], 0, "all");
   const { backup, connect: connectAgain } = await salvage(build, killed);
@@ -223,7 +224,7 @@ test("the entries after the checkpoint of a killed server are reported, also if 
   const client = await connect();
   await server.snapshot();
   for (const id of [1, 2, 3]) await client.put({ id, price: id, label: labelOf(id) });
-  cpSync(running, killed, { recursive: true, filter: (path) => !statSync(path).isSocket() });
+  copyStore(running, killed);
   expect((await salvage(build, killed)).stdout).toMatch(/lost: the entries \d+ to \d+/);
   damage(Object.keys(contentOf(killed)), 1, "all");
   expect((await salvage(build, killed)).stdout).toMatch(/lost: the entries from \d+ on/);

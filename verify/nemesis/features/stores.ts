@@ -1,8 +1,10 @@
 /** The continuous backup, restores and moves, and whether all servers keep running and have the same rows. */
+
 import { createHash } from "node:crypto";
-import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { copyStore } from "../../../test/support/copy-store.ts";
 import { hasConversion } from "../code-under-test.ts";
 import type { EventContext } from "../events.ts";
 import type { Feature } from "../feature.ts";
@@ -113,7 +115,7 @@ async function copyDirectory({ testbed }: EventContext): Promise<void> {
   const server = await testbed.leader();
   await server.end("SIGKILL");
   const [data, copy] = [testbed.diskOf(server), `${testbed.diskOf(server)}.copy`];
-  cpSync(data, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  copyStore(data, copy);
   testbed.wipe(server);
   renameSync(copy, data);
   await testbed.recover();
