@@ -1,4 +1,4 @@
-import type { BackupInfo } from "../runtime/server/backup/backup-file.ts";
+import type { BackupInfo } from "../runtime/operations/backup/backup-file.ts";
 import { CommandError } from "./command.ts";
 import { escaped } from "./store/log-lines.ts";
 

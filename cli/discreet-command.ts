@@ -1,4 +1,4 @@
-import { withoutSecrets } from "../runtime/security/possible-secret.ts";
+import { withoutSecrets } from "../runtime/security/keys/possible-secret.ts";
 import { type Command, CommandError } from "./command.ts";
 
 /** Wraps a command so that its errors never repeat a key, token or password that was given as the wrong argument. */

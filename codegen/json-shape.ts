@@ -7,7 +7,7 @@ export type ShapeName = "long-form" | "short-form" | "lock";
 
 /**
  * Says how data differs from its JSON Schema. Loading Ajv's compiler and compiling the schema would take a third of the time of
- * `hawser check`, so the build compiles the validators (cli/project/compile-validators.ts), and a process loads those that it needs.
+ * `hawser check`, so the build compiles the validators (scripts/compile-validators.ts), and a process loads those that it needs.
  */
 export function shapeErrorsOf(name: ShapeName, data: unknown): readonly ErrorObject[] {
   const path = fileURLToPath(new URL(`generated/${name}.cjs`, import.meta.url));

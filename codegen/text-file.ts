@@ -1,4 +1,4 @@
-import { decodeText } from "../runtime/shell/decode-text.ts";
+import { decodeText } from "../runtime/shared/shell/decode-text.ts";
 
 /** Decodes a text file. Carriage returns that are alone become line feeds, because `yaml` knows no others. Throws `TypeError`. */
 export function fileText(bytes: Uint8Array): string {

@@ -5,7 +5,6 @@
  * @module
  */
 export * from "./browser.ts";
-export { EngineError, type EngineErrorCode } from "./engine/consensus.ts";
 export { ListenError, type ListenErrorCode } from "./protocol/shared/errors.ts";
 export {
   type RunningService,
@@ -25,4 +24,5 @@ export {
   type ServiceOptions,
   type ServiceQueryContext,
   service,
-} from "./service/index.ts";
+} from "./service/machine/index.ts";
+export { EngineError, type EngineErrorCode } from "./storage/engine/consensus.ts";

@@ -1,10 +1,6 @@
-import { type AdminLimits, limits as adminLimits } from "./admin/limits.ts";
 import { type CallLimits, limits as callLimits } from "./calls/core/limits.ts";
 import { type ClientLimits, limits as clientLimits } from "./client/limits.ts";
-import { type EtcdLimits, limits as etcdLimits } from "./engine/etcd/limits.ts";
-import { type EngineLimits, limits as engineLimits } from "./engine/limits.ts";
-import { type LmdbLimits, lmdbLimits } from "./engine/lmdb/limits.ts";
-import { type HttpLimits, limits as httpLimits } from "./http/limits.ts";
+import { type AdminLimits, limits as adminLimits } from "./operations/admin/limits.ts";
 import { type ClientSessionLimits, limits as clientSessionLimits } from "./protocol/client/limits.ts";
 import { type MemberLimits, limits as memberLimits } from "./protocol/member/limits.ts";
 import { type ReplicatedLimits, limits as replicatedLimits } from "./protocol/replicated/limits.ts";
@@ -12,7 +8,11 @@ import { type ServerEndpointLimits, limits as serverEndpointLimits } from "./pro
 import { type SharedLimits, limits as sharedLimits } from "./protocol/shared/limits.ts";
 import { type RunLimits, limits as runLimits } from "./run/limits.ts";
 import { type ServerLimits, limits as serverLimits } from "./server/limits.ts";
-import { type TelemetryLimits, limits as telemetryLimits } from "./telemetry/limits.ts";
+import { type HttpLimits, limits as httpLimits } from "./service/http/limits.ts";
+import { type TelemetryLimits, limits as telemetryLimits } from "./shared/telemetry/limits.ts";
+import { type EtcdLimits, limits as etcdLimits } from "./storage/engine/etcd/limits.ts";
+import { type EngineLimits, limits as engineLimits } from "./storage/engine/limits.ts";
+import { type LmdbLimits, lmdbLimits } from "./storage/engine/lmdb/limits.ts";
 import { type TransportLimits, limits as transportLimits } from "./transport/limits.ts";
 import { type SocketLimits, limits as socketLimits } from "./transport/sockets/limits.ts";
 import { type ZmtpLimits, limits as zmtpLimits } from "./transport/zmtp/limits.ts";

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./meta-schema.json
 #
-# runtime/server/archive/README.md says how the record changes.
+# runtime/operations/archive/README.md says how the record changes.
 
 protocol: hawserowner
 doc: >

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./meta-schema.json
 #
-# The files of a continuous backup. runtime/server/archive/names.ts says how they are named.
+# The files of a continuous backup. runtime/operations/archive/names.ts says how they are named.
 
 protocol: hawserarchive
 doc: >

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./meta-schema.json
 #
-# runtime/server/archive/README.md says how origins form a tree.
+# runtime/operations/archive/README.md says how origins form a tree.
 
 protocol: hawserorigin
 doc: >

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./meta-schema.json
 #
-# The file last-answered in the data directory of a single server. runtime/server/watchdog/README.md says when it is written.
+# The file last-answered in the data directory of a single server. runtime/operations/watchdog/README.md says when it is written.
 
 protocol: hawseranswered
 doc: Tells a single server's next process which entries it must not skip.

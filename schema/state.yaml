@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./meta-schema.json
 #
-# runtime/state/README.md describes the directory, and the keys under which the values are stored.
+# runtime/storage/state/README.md describes the directory, and the keys under which the values are stored.
 
 protocol: hawserstate
 doc: What a member with its state on disk stores beside the rows, which keep the bytes of the service's own schema.

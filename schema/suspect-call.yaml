@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./meta-schema.json
 #
-# The file call-suspect in the data directory of a single server. runtime/server/watchdog/README.md says when it is written.
+# The file call-suspect in the data directory of a single server. runtime/operations/watchdog/README.md says when it is written.
 
 protocol: hawsersuspect
 doc: Tells a single server's next process of a call that has lasted, but that gets another chance.

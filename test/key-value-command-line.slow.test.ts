@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { writeKeyFiles } from "../runtime/security/key-file-writing.ts";
-import { generateKeyPair } from "../runtime/security/key-pair.ts";
+import { writeKeyFiles } from "../runtime/security/keys/key-file-writing.ts";
+import { generateKeyPair } from "../runtime/security/keys/key-pair.ts";
 import { ChildServer, freePort } from "./support/child-server.ts";
 import { sourceFlags } from "./support/node-flags.ts";
 

@@ -10,7 +10,7 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   nemesis: () => import("./nemesis/main.ts"),
   "newer-etcd": () => import("./newer-etcd/main.ts"),
   night: () => import("./runs/night.ts"),
-  protocol: () => import("../cli/project/check-protocol.ts"),
+  protocol: () => import("../scripts/check-protocol.ts"),
   recovery: () => import("./recovery/main.ts"),
   releases: () => import("./releases/main.ts"),
   schemas: () => import("./conformance/random-schemas/main.ts"),

@@ -1,6 +1,6 @@
 import { createReadStream } from "node:fs";
+import type { BackupInfo } from "../../runtime/operations/backup/backup-file.ts";
 import { messageOf } from "../../runtime/protocol/shared/errors.ts";
-import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
 import { findLeader, type Leader, operatorOptions, operatorUsage } from "../cluster/admin-client.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { asCommandError, describeBackup, describeStore } from "../describe.ts";
@@ -81,7 +81,7 @@ Example:
  * its beginning is read.
  */
 async function identityInFile(path: string): Promise<BackupInfo["identity"]> {
-  const { readBackup } = await import("../../runtime/server/backup/backup-file.ts");
+  const { readBackup } = await import("../../runtime/operations/backup/backup-file.ts");
   try {
     for await (const { info } of readBackup(createReadStream(path))) return info.identity;
   } catch {}
@@ -95,7 +95,7 @@ function assertSameService(out: string, former: BackupInfo["identity"], own: Bac
 }
 
 async function download(leader: Leader, write: Write, output: CommandOutput): Promise<BackupInfo> {
-  const { verifyBackup } = await import("../../runtime/server/backup/backup-file.ts");
+  const { verifyBackup } = await import("../../runtime/operations/backup/backup-file.ts");
   async function* written(): AsyncGenerator<Uint8Array> {
     for await (const piece of await leader.read("api/backup")) {
       await write(piece);

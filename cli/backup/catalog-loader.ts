@@ -1,8 +1,8 @@
-import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
-import { type Catalog, StateChunks } from "../../runtime/engine/inspection/index.ts";
-import { tableLoader } from "../../runtime/service/snapshots/load-tables.ts";
-import { loadBinding } from "../../runtime/state/files/rocks-binding.ts";
-import type { LoadTables } from "../../runtime/state/stored-state.ts";
+import { tableLoader } from "../../runtime/service/machine/snapshots/load-tables.ts";
+import type { ConsensusEngine } from "../../runtime/storage/engine/consensus.ts";
+import { type Catalog, StateChunks } from "../../runtime/storage/engine/inspection/index.ts";
+import { loadBinding } from "../../runtime/storage/state/files/rocks-binding.ts";
+import type { LoadTables } from "../../runtime/storage/state/stored-state.ts";
 import { CommandError, usageError } from "../command.ts";
 import { storedDefinition } from "../state/stored-definition.ts";
 

@@ -1,5 +1,5 @@
-import { verifyBackup } from "../../runtime/server/backup/backup-file.ts";
-import { isKeptCheckpoint, keptBackup } from "../../runtime/server/backup/kept-checkpoint.ts";
+import { verifyBackup } from "../../runtime/operations/backup/backup-file.ts";
+import { isKeptCheckpoint, keptBackup } from "../../runtime/operations/backup/kept-checkpoint.ts";
 import { type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
 import { asCommandError, describeBackup } from "../describe.ts";
 import { selectedStore, storeOptions } from "../store/store-options.ts";
@@ -21,7 +21,7 @@ export async function copyKept(args: readonly string[], output: CommandOutput): 
     const copy = (frames: AsyncIterable<Uint8Array>) => verifyBackup(passedTo(write, frames));
     if (store?.kind !== "etcd") return copy(keptBackup(name));
     // Loaded on demand, because the etcd client needs packages that a single-machine installation lacks.
-    const { withKeptFrames } = await import("../../runtime/engine/inspection/etcd-source.ts");
+    const { withKeptFrames } = await import("../../runtime/storage/engine/inspection/etcd-source.ts");
     return withKeptFrames(store.options, name, copy);
   }).catch((error: unknown) => {
     throw asCommandError(error);

@@ -1,9 +1,9 @@
 /** `hawser restore ARCHIVE --list` */
-import type { Archive } from "../../runtime/server/archive/archive.ts";
-import { type ChainOrigin, type HistoryTree, historyTree } from "../../runtime/server/archive/history/tree.ts";
-import type { Chain, LogFile } from "../../runtime/server/archive/names.ts";
-import { type ListedChain, withGuessedOrigins } from "../../runtime/server/archive/old-formats/guessed-origins.ts";
-import { listChains } from "../../runtime/server/archive/read-tree.ts";
+import type { Archive } from "../../runtime/operations/archive/archive.ts";
+import { type ChainOrigin, type HistoryTree, historyTree } from "../../runtime/operations/archive/history/tree.ts";
+import type { Chain, LogFile } from "../../runtime/operations/archive/names.ts";
+import { type ListedChain, withGuessedOrigins } from "../../runtime/operations/archive/old-formats/guessed-origins.ts";
+import { listChains } from "../../runtime/operations/archive/read-tree.ts";
 import type { CommandOutput, ExitCode } from "../command.ts";
 import { timeOf } from "../describe.ts";
 

@@ -1,14 +1,14 @@
 /** The part of `hawser restore` that reads the archive of a continuous backup. */
 
-import { Archive } from "../../runtime/server/archive/archive.ts";
-import { type ArchiveView, mayRestoreItself, UNNAMED } from "../../runtime/server/archive/history/ownership.ts";
-import { ArchiveEndsError } from "../../runtime/server/archive/history/refusals.ts";
-import { ownerProblem } from "../../runtime/server/archive/owner-refusals.ts";
-import { readView } from "../../runtime/server/archive/read-tree.ts";
-import { restoreState } from "../../runtime/server/archive/restore-run.ts";
-import { takingOver } from "../../runtime/server/archive/take-over.ts";
-import { type StateChoice, wantedBy } from "../../runtime/server/archive/wanted-state.ts";
-import type { RestoreTarget } from "../../runtime/server/backup/fill-store.ts";
+import { Archive } from "../../runtime/operations/archive/archive.ts";
+import { type ArchiveView, mayRestoreItself, UNNAMED } from "../../runtime/operations/archive/history/ownership.ts";
+import { ArchiveEndsError } from "../../runtime/operations/archive/history/refusals.ts";
+import { ownerProblem } from "../../runtime/operations/archive/owner-refusals.ts";
+import { readView } from "../../runtime/operations/archive/read-tree.ts";
+import { restoreState } from "../../runtime/operations/archive/restore-run.ts";
+import { takingOver } from "../../runtime/operations/archive/take-over.ts";
+import { type StateChoice, wantedBy } from "../../runtime/operations/archive/wanted-state.ts";
+import type { RestoreTarget } from "../../runtime/operations/backup/fill-store.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { sizeOf, timeOf } from "../describe.ts";
 import { withProgress } from "../progress.ts";

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
-import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
+import type { BackupInfo } from "../../runtime/operations/backup/backup-file.ts";
 import { roughDuration } from "../../runtime/protocol/shared/rough-duration.ts";
-import type { BackupInfo } from "../../runtime/server/backup/backup-file.ts";
-import type { LoadTables } from "../../runtime/state/stored-state.ts";
+import type { ConsensusEngine } from "../../runtime/storage/engine/consensus.ts";
+import type { LoadTables } from "../../runtime/storage/state/stored-state.ts";
 import { type Command, CommandError, type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
 import { asCommandError, describeBackup, sizeOf } from "../describe.ts";
 import { withByteProgress } from "../progress.ts";
@@ -138,9 +138,9 @@ async function loaderOf(engine: ConsensusEngine | undefined, values: Values): Pr
 }
 
 async function hasData(store: SelectedStore): Promise<boolean> {
-  const inspection = await import("../../runtime/engine/inspection/index.ts");
+  const inspection = await import("../../runtime/storage/engine/inspection/index.ts");
   if (store.kind === "directory") return inspection.hasData(() => inspection.openDirectorySource(store.directory));
-  const { etcdHasData } = await import("../../runtime/engine/inspection/etcd-source.ts");
+  const { etcdHasData } = await import("../../runtime/storage/engine/inspection/etcd-source.ts");
   return etcdHasData(store.options);
 }
 
@@ -149,8 +149,8 @@ async function isArchive(source: string, values: Values): Promise<boolean> {
   if (/^\w{2,}:\//.test(source)) return true;
   // At a first deployment the archive's directory does not exist yet, which counts as an empty archive.
   if (values["if-archived"] && !existsSync(source)) return true;
-  const { isMemberSource } = await import("../../runtime/engine/inspection/index.ts");
-  const { isKeptCheckpoint } = await import("../../runtime/server/backup/kept-checkpoint.ts");
+  const { isMemberSource } = await import("../../runtime/storage/engine/inspection/index.ts");
+  const { isKeptCheckpoint } = await import("../../runtime/operations/backup/kept-checkpoint.ts");
   const [isMember, isKept] = [await isMemberSource(source), isKeptCheckpoint(source)];
   if (!isMember && !isKept && (await stat(source)).isDirectory()) return true;
   const stray = (["at", "accept-end", "chain", "take-over", "list", "verify", "if-archived"] as const).find(
@@ -168,8 +168,8 @@ async function restoreFile(
   { move = false, "end-sessions": endsSessions = false }: Values,
   output: CommandOutput,
 ): Promise<ExitCode> {
-  const { verifyBackup } = await import("../../runtime/server/backup/backup-file.ts");
-  const { fillFromBackup } = await import("../../runtime/server/backup/restore.ts");
+  const { verifyBackup } = await import("../../runtime/operations/backup/backup-file.ts");
+  const { fillFromBackup } = await import("../../runtime/operations/backup/restore.ts");
   const { content, totalBytes, isPipe } = await backupAt(path);
   // A pipe can be read only once, so damage in its data is found during the restore, which then stays unfinished.
   const checksFirst = !isPipe || engine === undefined;
@@ -198,12 +198,12 @@ async function restoreFile(
 }
 
 async function backupAt(path: string) {
-  const { isMemberSource } = await import("../../runtime/engine/inspection/index.ts");
+  const { isMemberSource } = await import("../../runtime/storage/engine/inspection/index.ts");
   if (await isMemberSource(path)) {
-    const { memberBackup } = await import("../../runtime/server/backup/member-backup.ts");
+    const { memberBackup } = await import("../../runtime/operations/backup/member-backup.ts");
     return { content: () => memberBackup(path), totalBytes: undefined, isPipe: false };
   }
-  const { isKeptCheckpoint, keptBackup } = await import("../../runtime/server/backup/kept-checkpoint.ts");
+  const { isKeptCheckpoint, keptBackup } = await import("../../runtime/operations/backup/kept-checkpoint.ts");
   if (isKeptCheckpoint(path)) return { content: () => keptBackup(path), totalBytes: undefined, isPipe: false };
   const file = await stat(path);
   return { content: () => contentOf(path), totalBytes: file.isFile() ? file.size : undefined, isPipe: !file.isFile() };
@@ -252,10 +252,10 @@ async function engineOf(store: SelectedStore, values: Values): Promise<Consensus
     throw usageError("restore", "a --snapshots-address with https:// needs --snapshots-cert and --snapshots-key");
   }
   if (store.kind === "directory") {
-    const { lmdbEngine } = await import("../../runtime/engine/lmdb/index.ts");
+    const { lmdbEngine } = await import("../../runtime/storage/engine/lmdb/index.ts");
     return lmdbEngine({ directory: store.directory });
   }
-  const { etcdEngine } = await import("../../runtime/engine/etcd/index.ts");
+  const { etcdEngine } = await import("../../runtime/storage/engine/etcd/index.ts");
   const tls = cert === undefined ? undefined : { cert, key };
   const snapshots = isOnDisk ? { directory, address, tls, inEtcd: false } : undefined;
   return etcdEngine({

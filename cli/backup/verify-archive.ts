@@ -1,15 +1,15 @@
 /** `hawser restore ARCHIVE --verify` */
 
-import type { Archive } from "../../runtime/server/archive/archive.ts";
-import { checkChain, type Damage } from "../../runtime/server/archive/check-chain.ts";
-import { crossesRelease, REPAIR_ADVICE } from "../../runtime/server/archive/history/code-changes.ts";
-import type { ArchiveView } from "../../runtime/server/archive/history/ownership.ts";
-import { restorableSpans, type Span } from "../../runtime/server/archive/history/restorable-spans.ts";
-import { planRestore, type RestorePlan } from "../../runtime/server/archive/history/restore-plan.ts";
-import type { HistoryTree } from "../../runtime/server/archive/history/tree.ts";
-import { ownerPath } from "../../runtime/server/archive/names.ts";
-import type { ListedChain } from "../../runtime/server/archive/old-formats/guessed-origins.ts";
-import { listChains, treeOf } from "../../runtime/server/archive/read-tree.ts";
+import type { Archive } from "../../runtime/operations/archive/archive.ts";
+import { checkChain, type Damage } from "../../runtime/operations/archive/check-chain.ts";
+import { crossesRelease, REPAIR_ADVICE } from "../../runtime/operations/archive/history/code-changes.ts";
+import type { ArchiveView } from "../../runtime/operations/archive/history/ownership.ts";
+import { restorableSpans, type Span } from "../../runtime/operations/archive/history/restorable-spans.ts";
+import { planRestore, type RestorePlan } from "../../runtime/operations/archive/history/restore-plan.ts";
+import type { HistoryTree } from "../../runtime/operations/archive/history/tree.ts";
+import { ownerPath } from "../../runtime/operations/archive/names.ts";
+import type { ListedChain } from "../../runtime/operations/archive/old-formats/guessed-origins.ts";
+import { listChains, treeOf } from "../../runtime/operations/archive/read-tree.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { sizeOf, timeOf } from "../describe.ts";
 import { withProgress } from "../progress.ts";

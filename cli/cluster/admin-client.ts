@@ -1,7 +1,7 @@
 import { type IncomingMessage, request as requestHttp } from "node:http";
 import { request as requestHttps } from "node:https";
 import { setTimeout as delay } from "node:timers/promises";
-import type { LeaderAnswer } from "../../runtime/admin/answers.ts";
+import type { LeaderAnswer } from "../../runtime/operations/admin/answers.ts";
 import { CommandError, usageError } from "../command.ts";
 import { describeStore } from "../describe.ts";
 import { escaped } from "../store/log-lines.ts";

@@ -1,6 +1,6 @@
-import { KeyFileError } from "../../runtime/security/key-file-error.ts";
-import { type KeyFilePlace, type KeyFiles, writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
-import { generateKeyPair, type KeyPair } from "../../runtime/security/key-pair.ts";
+import { KeyFileError } from "../../runtime/security/keys/key-file-error.ts";
+import { type KeyFilePlace, type KeyFiles, writeKeyFiles } from "../../runtime/security/keys/key-file-writing.ts";
+import { generateKeyPair, type KeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { type Command, CommandError, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
 

@@ -1,7 +1,7 @@
-import type { AdminStatus } from "../../runtime/admin/answers.ts";
-import type { Problem } from "../../runtime/server/monitoring/problems.ts";
-import { runbookLink } from "../../runtime/server/monitoring/runbook.ts";
-import type { KeptStateStatus, ServerStatus } from "../../runtime/server/monitoring/server-status.ts";
+import type { AdminStatus } from "../../runtime/operations/admin/answers.ts";
+import type { Problem } from "../../runtime/operations/monitoring/problems.ts";
+import { runbookLink } from "../../runtime/operations/monitoring/runbook.ts";
+import type { KeptStateStatus, ServerStatus } from "../../runtime/operations/monitoring/server-status.ts";
 import { areOtherStores } from "./admin-client.ts";
 
 /** The answer of an endpoint at `/api/status`. */

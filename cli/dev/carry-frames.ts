@@ -1,7 +1,13 @@
-import { compareRecords } from "../../runtime/release/compare-records.ts";
-import type { KeyField, KeyType, Message, ServiceDefinition, ServiceFamily } from "../../runtime/service/definition.ts";
-import { timerName, timerNamed } from "../../runtime/service/transactions/timer-names.ts";
-import type { Layout } from "../../runtime/service/upgrades/layouts.ts";
+import type {
+  KeyField,
+  KeyType,
+  Message,
+  ServiceDefinition,
+  ServiceFamily,
+} from "../../runtime/service/machine/definition.ts";
+import { timerName, timerNamed } from "../../runtime/service/machine/transactions/timer-names.ts";
+import type { Layout } from "../../runtime/service/machine/upgrades/layouts.ts";
+import { compareRecords } from "../../runtime/shared/release/compare-records.ts";
 import { type JsonShape, type JsonShapes, type JsonUnionShape, jsonCodec } from "../../runtime/wire/index.ts";
 import { JsonReader } from "../../runtime/wire/json/json-reader.ts";
 import type { CarriedFrame, DraftFields } from "./draft-fields.ts";

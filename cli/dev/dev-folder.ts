@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { type DirectoryLock, lockDirectory } from "../../runtime/engine/directory-lock.ts";
+import { type DirectoryLock, lockDirectory } from "../../runtime/storage/engine/directory-lock.ts";
 import { CommandError } from "../command.ts";
 
 const ROOT = ".hawser";

@@ -1,19 +1,19 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import type { Entry } from "../../runtime/engine/consensus.ts";
+import { encodeChunk } from "../../runtime/protocol/replicated/entry-format.ts";
+import { formatOfSnapshot } from "../../runtime/protocol/replicated/log-formats.ts";
+import type { ServiceDefinition } from "../../runtime/service/machine/definition.ts";
+import type { Entry } from "../../runtime/storage/engine/consensus.ts";
 import {
   chunksWithoutRows,
   mayChangeState,
   openDirectorySource,
   readSnapshot,
   type SnapshotRecord,
-} from "../../runtime/engine/inspection/index.ts";
-import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
-import { dataFile } from "../../runtime/engine/lmdb/lmdb-data-file.ts";
-import { readLogEntry } from "../../runtime/engine/log-reading.ts";
-import { encodeChunk } from "../../runtime/protocol/replicated/entry-format.ts";
-import { formatOfSnapshot } from "../../runtime/protocol/replicated/log-formats.ts";
-import type { ServiceDefinition } from "../../runtime/service/definition.ts";
+} from "../../runtime/storage/engine/inspection/index.ts";
+import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
+import { dataFile } from "../../runtime/storage/engine/lmdb/lmdb-data-file.ts";
+import { readLogEntry } from "../../runtime/storage/engine/log-reading.ts";
 import { type Carried, type CarryTarget, carrySnapshot } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
 import { loaderOf, serviceDefinitionOf } from "./load-program.ts";

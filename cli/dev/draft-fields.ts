@@ -3,17 +3,17 @@
  * undoes the conversions that are gone, applies the new ones, and remembers the values of removed fields for later saves.
  */
 import { isDeepStrictEqual } from "node:util";
-import { FieldConverter, type Fields } from "../../runtime/service/conversions/field-converter.ts";
-import { Obstacle } from "../../runtime/service/conversions/obstacle.ts";
-import type { ConversionSite } from "../../runtime/service/conversions/plan.ts";
+import { FieldConverter, type Fields } from "../../runtime/service/machine/conversions/field-converter.ts";
+import { Obstacle } from "../../runtime/service/machine/conversions/obstacle.ts";
+import type { ConversionSite } from "../../runtime/service/machine/conversions/plan.ts";
 import {
   existsIn,
   type Message,
   type ServiceDefinition,
   type ServiceFamily,
-} from "../../runtime/service/definition.ts";
-import { type AnnotatedField, tableRowsOf } from "../../runtime/service/inspection/row-shapes.ts";
-import { rowIn } from "../../runtime/service/tables/stored-table.ts";
+} from "../../runtime/service/machine/definition.ts";
+import { type AnnotatedField, tableRowsOf } from "../../runtime/service/machine/inspection/row-shapes.ts";
+import { rowIn } from "../../runtime/service/machine/tables/stored-table.ts";
 import type { JsonShapes } from "../../runtime/wire/index.ts";
 import { converted } from "../../runtime/wire/json/converted-values.ts";
 import { isRecord } from "../../runtime/wire/values.ts";

@@ -1,4 +1,4 @@
-import { existsIn, isConverted, type ServiceDefinition } from "../../runtime/service/definition.ts";
+import { existsIn, isConverted, type ServiceDefinition } from "../../runtime/service/machine/definition.ts";
 import { documentOf } from "./schema-changes.ts";
 
 /** What becomes of the migrations that a save has added to a release which the store has run already. */

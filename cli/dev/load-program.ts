@@ -3,7 +3,7 @@ import { extname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
 import { development } from "../../runtime/run/development.ts";
-import type { ServiceDefinition } from "../../runtime/service/definition.ts";
+import type { ServiceDefinition } from "../../runtime/service/machine/definition.ts";
 import { devFolder } from "./dev-folder.ts";
 import { SILENCE_MAX_MS } from "./loop-core.ts";
 import type { Program } from "./program.ts";

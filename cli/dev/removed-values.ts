@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { decodeFileMessage, encodeFileMessage } from "../../generated/removed-values/codec.ts";
 import type { Token } from "../../generated/removed-values/messages.ts";
-import type { Fields } from "../../runtime/service/conversions/field-converter.ts";
+import type { Fields } from "../../runtime/service/machine/conversions/field-converter.ts";
 
 /**
  * The records from which the draft has removed fields, with the values of those fields. A later save may convert, migrate

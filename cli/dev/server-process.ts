@@ -6,14 +6,13 @@ import type { ChildProcess } from "node:child_process";
 import { subscribe } from "node:diagnostics_channel";
 import { on } from "node:events";
 import { resolve } from "node:path";
-import { loadLmdb } from "../../runtime/engine/lmdb/lmdb-files.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
 import { development } from "../../runtime/run/development.ts";
-
 import { CLUSTER_SETTINGS } from "../../runtime/run/membership.ts";
 import type { ProgramOptions } from "../../runtime/run/options.ts";
 import type { SettingName } from "../../runtime/run/setting-table.ts";
 import type { Settings } from "../../runtime/run/settings.ts";
+import { loadLmdb } from "../../runtime/storage/engine/lmdb/lmdb-files.ts";
 import type { CarryTarget } from "./carry-snapshot.ts";
 import { devFolder } from "./dev-folder.ts";
 import { keepStore, lastChangeInStore, prepareStore, undoCarry } from "./dev-store.ts";

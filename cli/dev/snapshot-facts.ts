@@ -1,7 +1,7 @@
-import type { SnapshotRecord } from "../../runtime/engine/inspection/index.ts";
 import { identityIn } from "../../runtime/protocol/replicated/store-identity.ts";
-import { NEVER } from "../../runtime/service/system/failures.ts";
-import { jobTimer } from "../../runtime/service/system/system-jobs.ts";
+import { NEVER } from "../../runtime/service/machine/system/failures.ts";
+import { jobTimer } from "../../runtime/service/machine/system/system-jobs.ts";
+import type { SnapshotRecord } from "../../runtime/storage/engine/inspection/index.ts";
 
 /** The version of the service that is active. */
 export function versionIn(records: readonly SnapshotRecord[]): number {

@@ -1,11 +1,11 @@
 import { limits as clientSessionLimits } from "../../runtime/protocol/client/limits.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
-import type { CurveOptions } from "../../runtime/security/curve-options.ts";
-import { keyPairFromEnvironment } from "../../runtime/security/environment.ts";
-import { readKeyPair, readPublicKey } from "../../runtime/security/key-file.ts";
-import { KeyFileError } from "../../runtime/security/key-file-error.ts";
-import type { KeyPair } from "../../runtime/security/key-pair.ts";
-import { decodeZ85 } from "../../runtime/security/z85.ts";
+import type { CurveOptions } from "../../runtime/security/keys/curve-options.ts";
+import { keyPairFromEnvironment } from "../../runtime/security/keys/environment.ts";
+import { readKeyPair, readPublicKey } from "../../runtime/security/keys/key-file.ts";
+import { KeyFileError } from "../../runtime/security/keys/key-file-error.ts";
+import type { KeyPair } from "../../runtime/security/keys/key-pair.ts";
+import { decodeZ85 } from "../../runtime/security/keys/z85.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { discreet } from "../discreet-command.ts";
 import type { Examination, ExaminationOptions } from "./index.ts";

@@ -1,6 +1,6 @@
-import { parseTcpAddress } from "../../runtime/network/tcp-address.ts";
 import { limits as clientSessionLimits } from "../../runtime/protocol/client/limits.ts";
-import type { CurveOptions } from "../../runtime/security/curve-options.ts";
+import type { CurveOptions } from "../../runtime/security/keys/curve-options.ts";
+import { parseTcpAddress } from "../../runtime/transport/network/tcp-address.ts";
 import { Curve } from "../../runtime/transport/zmtp/curve/index.ts";
 import type { MechanismMaker } from "../../runtime/transport/zmtp/mechanism.ts";
 import { nullMechanism } from "../../runtime/transport/zmtp/null-mechanism.ts";

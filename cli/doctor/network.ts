@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { formatTcpAddress, type TcpAddress } from "../../runtime/network/tcp-address.ts";
 import { resolveAll } from "../../runtime/transport/host-addresses.ts";
+import { formatTcpAddress, type TcpAddress } from "../../runtime/transport/network/tcp-address.ts";
 import { type Finding, type Outcome, problem } from "./finding.ts";
 import type { StepTime } from "./step-time.ts";
 

@@ -11,7 +11,7 @@ import type { ClientEffect, ClientEvent } from "../../runtime/protocol/client/cl
 import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
 import { limits as clientSessionLimits } from "../../runtime/protocol/client/limits.ts";
 import { limits as sharedLimits } from "../../runtime/protocol/shared/limits.ts";
-import { Alarm } from "../../runtime/shell/alarm.ts";
+import { Alarm } from "../../runtime/shared/shell/alarm.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import type { ServerLink } from "./handshake.ts";
 

@@ -1,7 +1,7 @@
 import type { Member, SessionRejected } from "../../generated/protocol/messages.ts";
 import { newestVersion } from "../../generated/protocol/versions.ts";
-import { parseTcpAddress } from "../../runtime/network/tcp-address.ts";
 import { visibleText } from "../../runtime/protocol/shared/visible-text.ts";
+import { parseTcpAddress } from "../../runtime/transport/network/tcp-address.ts";
 import { printable } from "../../runtime/transport/zmtp/zmtp-error.ts";
 import { type Finding, type Outcome, problem, warning } from "./finding.ts";
 import type { SessionAnswer } from "./session-check.ts";

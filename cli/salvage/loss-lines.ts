@@ -1,14 +1,14 @@
-import { type SnapshotRecord, StateChunks } from "../../runtime/engine/inspection/index.ts";
-import type { Loss } from "../../runtime/server/backup/salvage/losses.ts";
-import type { Gap } from "../../runtime/server/backup/salvage/readable-pairs.ts";
-import type { ServiceDefinition } from "../../runtime/service/definition.ts";
-import { stateJsonOf } from "../../runtime/service/inspection/state-json.ts";
-import { systemCodec } from "../../runtime/service/system/system-tables.ts";
-import { Database } from "../../runtime/service/tables/database.ts";
-import { keyPartsOf, rowIn, type StoredTable } from "../../runtime/service/tables/stored-table.ts";
-import { bytesOf } from "../../runtime/state/byte-text.ts";
-import { recordOf } from "../../runtime/state/stored-keys.ts";
-import type { Pair } from "../../runtime/state/tree.ts";
+import type { Loss } from "../../runtime/operations/backup/salvage/losses.ts";
+import type { Gap } from "../../runtime/operations/backup/salvage/readable-pairs.ts";
+import type { ServiceDefinition } from "../../runtime/service/machine/definition.ts";
+import { stateJsonOf } from "../../runtime/service/machine/inspection/state-json.ts";
+import { systemCodec } from "../../runtime/service/machine/system/system-tables.ts";
+import { Database } from "../../runtime/service/machine/tables/database.ts";
+import { keyPartsOf, rowIn, type StoredTable } from "../../runtime/service/machine/tables/stored-table.ts";
+import { type SnapshotRecord, StateChunks } from "../../runtime/storage/engine/inspection/index.ts";
+import { bytesOf } from "../../runtime/storage/state/byte-text.ts";
+import { recordOf } from "../../runtime/storage/state/stored-keys.ts";
+import type { Pair } from "../../runtime/storage/state/tree.ts";
 import { timeOf } from "../describe.ts";
 
 /** Describes losses for the operator. Without a definition, a table is named by its tag, and a row by its bytes. */

@@ -1,5 +1,9 @@
 import { dirname } from "node:path";
-import { mayBeLocked } from "../../runtime/engine/directory-lock.ts";
+import { backupFrames, verifyBackup } from "../../runtime/operations/backup/backup-file.ts";
+import { timeOfSnapshot } from "../../runtime/operations/backup/member-backup.ts";
+import type { Loss } from "../../runtime/operations/backup/salvage/losses.ts";
+import { SalvagedSnapshot } from "../../runtime/operations/backup/salvage/salvaged-snapshot.ts";
+import { mayBeLocked } from "../../runtime/storage/engine/directory-lock.ts";
 import {
   type Catalog,
   EngineError,
@@ -8,12 +12,8 @@ import {
   openDirectorySource,
   openMemberSource,
   readLog,
-} from "../../runtime/engine/inspection/index.ts";
-import type { LogSource } from "../../runtime/engine/inspection/log-source.ts";
-import { backupFrames, verifyBackup } from "../../runtime/server/backup/backup-file.ts";
-import { timeOfSnapshot } from "../../runtime/server/backup/member-backup.ts";
-import type { Loss } from "../../runtime/server/backup/salvage/losses.ts";
-import { SalvagedSnapshot } from "../../runtime/server/backup/salvage/salvaged-snapshot.ts";
+} from "../../runtime/storage/engine/inspection/index.ts";
+import type { LogSource } from "../../runtime/storage/engine/inspection/log-source.ts";
 import { intoPlace, type Write } from "../backup/destination.ts";
 import { CommandError, type CommandOutput, type ExitCode } from "../command.ts";
 import { describeBackup } from "../describe.ts";

@@ -1,5 +1,5 @@
 import { MIXED_VERSION, VERSION_PROPERTY } from "../../runtime/protocol/replicated/system-port.ts";
-import { jsonText, rowShapeOf, withIsoTimes } from "../../runtime/service/inspection/row-shapes.ts";
+import { jsonText, rowShapeOf, withIsoTimes } from "../../runtime/service/machine/inspection/row-shapes.ts";
 import { keyIn } from "../../runtime/wire/json/versions.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { escaped } from "../store/log-lines.ts";

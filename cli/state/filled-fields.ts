@@ -1,5 +1,5 @@
 /** `--fill FIELD=VALUE` gives every imported row a value that the file lacks. */
-import { formerNameIn } from "../../runtime/service/inspection/row-shapes.ts";
+import { formerNameIn } from "../../runtime/service/machine/inspection/row-shapes.ts";
 import { CommandError } from "../command.ts";
 import { jsonOfCell } from "./csv/cells.ts";
 import { columnsOf } from "./csv/columns.ts";

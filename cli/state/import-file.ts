@@ -1,5 +1,5 @@
 import { fstatSync, statSync } from "node:fs";
-import { limits } from "../../runtime/admin/limits.ts";
+import { limits } from "../../runtime/operations/admin/limits.ts";
 import { CommandError } from "../command.ts";
 import type { InputFile } from "../input-file.ts";
 import { BATCH_LINES } from "./admin-commands.ts";

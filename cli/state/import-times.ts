@@ -1,5 +1,5 @@
-import { isoTimeOf, NANOSECONDS_IN, type TimeUnit } from "../../runtime/service/inspection/iso-times.ts";
-import type { TimeAnnotation } from "../../runtime/service/inspection/row-shapes.ts";
+import { isoTimeOf, NANOSECONDS_IN, type TimeUnit } from "../../runtime/service/machine/inspection/iso-times.ts";
+import type { TimeAnnotation } from "../../runtime/service/machine/inspection/row-shapes.ts";
 import { DATE_ORDERS, type DateOrder, parseTime } from "./time-texts.ts";
 import { shown, ValueError } from "./value-error.ts";
 

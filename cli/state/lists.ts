@@ -1,5 +1,5 @@
 import { json as readJson } from "node:stream/consumers";
-import type { ListName } from "../../runtime/admin/state-lists.ts";
+import type { ListName } from "../../runtime/operations/admin/state-lists.ts";
 import type { TableSummary } from "../../runtime/protocol/replicated/system-port.ts";
 import { findLeader, type Leader } from "../cluster/admin-client.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
@@ -100,7 +100,7 @@ async function readStored(
   read: (source: OpenSource) => Promise<void>,
 ): Promise<void> {
   const { withStoredState } = await import("./stored-state.ts");
-  const { linesOf, stateList } = await import("../../runtime/admin/state-lists.ts");
+  const { linesOf, stateList } = await import("../../runtime/operations/admin/state-lists.ts");
   function* split(pieces: Iterable<string>) {
     for (const piece of pieces) yield piece.split("\n").slice(0, -1);
   }

@@ -1,5 +1,5 @@
 /** Finds the fields that the JSON of a row leaves out. */
-import { rewritten } from "../../runtime/service/inspection/row-shapes.ts";
+import { rewritten } from "../../runtime/service/machine/inspection/row-shapes.ts";
 import type { JsonField, JsonShape } from "../../runtime/wire/json/shapes.ts";
 import { columnsOf } from "./csv/columns.ts";
 import { fillAdvice, namesOf } from "./csv/header.ts";

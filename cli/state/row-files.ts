@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { textOfThrown } from "../../runtime/protocol/shared/thrown-text.ts";
-import type { ServiceDefinition } from "../../runtime/service/definition.ts";
-import { restored } from "../../runtime/service/snapshots/table-snapshots.ts";
-import type { Database } from "../../runtime/service/tables/database.ts";
-import { heapLimitBytes } from "../../runtime/shell/heap-gauge.ts";
-import { FaultLatch } from "../../runtime/state/fault-latch.ts";
-import { loadBinding } from "../../runtime/state/files/rocks-binding.ts";
-import { openRocksStore } from "../../runtime/state/files/rocks-store.ts";
-import { NoSpaceError } from "../../runtime/state/ordered-store.ts";
-import { StoredState } from "../../runtime/state/stored-state.ts";
+import type { ServiceDefinition } from "../../runtime/service/machine/definition.ts";
+import { restored } from "../../runtime/service/machine/snapshots/table-snapshots.ts";
+import type { Database } from "../../runtime/service/machine/tables/database.ts";
+import { heapLimitBytes } from "../../runtime/shared/shell/heap-gauge.ts";
+import { FaultLatch } from "../../runtime/storage/state/fault-latch.ts";
+import { loadBinding } from "../../runtime/storage/state/files/rocks-binding.ts";
+import { openRocksStore } from "../../runtime/storage/state/files/rocks-store.ts";
+import { NoSpaceError } from "../../runtime/storage/state/ordered-store.ts";
+import { StoredState } from "../../runtime/storage/state/stored-state.ts";
 import { CommandError } from "../command.ts";
 
 /**

@@ -3,7 +3,6 @@ import type { Model } from "../../codegen/model/model.ts";
 import { familyNamed, keyFieldsOf, storedTimerName, timerKeyOf } from "../../codegen/model/service-model.ts";
 import { isVersioned } from "../../codegen/plan/frame-parts.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
-import type { Catalog } from "../../runtime/engine/inspection/index.ts";
 import { lacksFieldOf } from "../../runtime/protocol/shared/removed-fields.ts";
 import {
   type FamilyCodec,
@@ -11,8 +10,9 @@ import {
   type Message,
   type ServiceDefinition,
   type TableDefinition,
-} from "../../runtime/service/definition.ts";
-import { isShortForm, type Layout } from "../../runtime/service/upgrades/layouts.ts";
+} from "../../runtime/service/machine/definition.ts";
+import { isShortForm, type Layout } from "../../runtime/service/machine/upgrades/layouts.ts";
+import type { Catalog } from "../../runtime/storage/engine/inspection/index.ts";
 import * as wire from "../../runtime/wire/index.ts";
 import { converted } from "../../runtime/wire/json/converted-values.ts";
 import type { JsonRecordShape, JsonShape, JsonShapes } from "../../runtime/wire/json/shapes.ts";

@@ -1,9 +1,9 @@
 import type { ExportedRow, RowSelection, ScheduledState } from "../../runtime/protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
-import { ServiceInspection } from "../../runtime/service/inspection/service-inspection.ts";
-import { ServiceMessages } from "../../runtime/service/messages/service-messages.ts";
-import type { Database } from "../../runtime/service/tables/database.ts";
-import type { StoredTable } from "../../runtime/service/tables/stored-table.ts";
+import { ServiceInspection } from "../../runtime/service/machine/inspection/service-inspection.ts";
+import { ServiceMessages } from "../../runtime/service/machine/messages/service-messages.ts";
+import type { Database } from "../../runtime/service/machine/tables/database.ts";
+import type { StoredTable } from "../../runtime/service/machine/tables/stored-table.ts";
 import { needsService, type StoredDefinition } from "./stored-definition.ts";
 
 /** Shows the state of a directory or a backup, which lack the functions of conversions. */

@@ -1,6 +1,6 @@
 import type { Model } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
-import type { Catalog } from "../../runtime/engine/inspection/index.ts";
+import type { Catalog } from "../../runtime/storage/engine/inspection/index.ts";
 import type { JsonShapes } from "../../runtime/wire/json/shapes.ts";
 import { CommandError } from "../command.ts";
 

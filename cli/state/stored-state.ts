@@ -1,6 +1,10 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { reasonOf } from "../../codegen/output.ts";
+import { type BackupBytes, readBackup } from "../../runtime/operations/backup/backup-file.ts";
+import { isKeptCheckpoint, keptBackup, keptSnapshot } from "../../runtime/operations/backup/kept-checkpoint.ts";
+import type { Inspection } from "../../runtime/protocol/replicated/system-port.ts";
+import type { Database } from "../../runtime/service/machine/tables/database.ts";
 import {
   chunksWithoutRows,
   isMemberSource,
@@ -11,13 +15,9 @@ import {
   readSnapshot,
   type SnapshotRecord,
   StateChunks,
-} from "../../runtime/engine/inspection/index.ts";
-import type { LogSource } from "../../runtime/engine/inspection/log-source.ts";
-import type { Inspection } from "../../runtime/protocol/replicated/system-port.ts";
-import { type BackupBytes, readBackup } from "../../runtime/server/backup/backup-file.ts";
-import { isKeptCheckpoint, keptBackup, keptSnapshot } from "../../runtime/server/backup/kept-checkpoint.ts";
-import type { Database } from "../../runtime/service/tables/database.ts";
-import { readCheckpoint } from "../../runtime/state/files/with-rows.ts";
+} from "../../runtime/storage/engine/inspection/index.ts";
+import type { LogSource } from "../../runtime/storage/engine/inspection/log-source.ts";
+import { readCheckpoint } from "../../runtime/storage/state/files/with-rows.ts";
 import { CommandError, type CommandOutput } from "../command.ts";
 import { RowFiles } from "./row-files.ts";
 import { type StoredDefinition, storedDefinition } from "./stored-definition.ts";

@@ -5,7 +5,7 @@ import {
   type ParsedTime,
   parseIsoTime,
   type TimeUnit,
-} from "../../runtime/service/inspection/iso-times.ts";
+} from "../../runtime/service/machine/inspection/iso-times.ts";
 
 export const DATE_ORDERS = ["dmy", "mdy", "ymd"] as const;
 export type DateOrder = (typeof DATE_ORDERS)[number];

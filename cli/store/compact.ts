@@ -1,5 +1,5 @@
-import type { Finding } from "../../runtime/engine/compaction/index.ts";
-import type { EtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
+import type { Finding } from "../../runtime/storage/engine/compaction/index.ts";
+import type { EtcdEngineOptions } from "../../runtime/storage/engine/etcd/options.ts";
 import { type Command, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { asCommandError } from "../describe.ts";
 import { countText } from "../schema/schema-file.ts";
@@ -53,7 +53,7 @@ Example:
     if ((store === undefined) !== (memberId === undefined))
       throw usageError("compact", "--etcd and --member must be given together");
     const member = store?.kind === "etcd" && memberId !== undefined ? { ...store.options, memberId } : undefined;
-    const { compactDirectory } = await import("../../runtime/engine/compaction/index.ts");
+    const { compactDirectory } = await import("../../runtime/storage/engine/compaction/index.ts");
     const findings: Finding[] = [];
     try {
       for await (const finding of compactDirectory(directory, { texts, member })) findings.push(finding);
@@ -71,7 +71,7 @@ Example:
 };
 
 async function deleteKeptInEtcd(options: Omit<EtcdEngineOptions, "memberId">, output: CommandOutput): Promise<0> {
-  const { compactEtcd } = await import("../../runtime/engine/compaction/index.ts");
+  const { compactEtcd } = await import("../../runtime/storage/engine/compaction/index.ts");
   try {
     for await (const finding of compactEtcd(options)) output.print(lineOf(finding, false));
   } catch (error) {

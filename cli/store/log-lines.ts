@@ -1,9 +1,9 @@
 import { isUtf8 } from "node:buffer";
 import { hexOf, isList, isRecord, jsonOfValue, type Value, type ValueRecord } from "../../codegen/interpret/value.ts";
-import type * as inspection from "../../runtime/engine/inspection/index.ts";
-import type { LogItem, LogRecord, SnapshotRecord } from "../../runtime/engine/inspection/index.ts";
 import { identityIn, identityValues } from "../../runtime/protocol/replicated/store-identity.ts";
 import { callerParts } from "../../runtime/protocol/shared/caller-context.ts";
+import type * as inspection from "../../runtime/storage/engine/inspection/index.ts";
+import type { LogItem, LogRecord, SnapshotRecord } from "../../runtime/storage/engine/inspection/index.ts";
 
 /** One line of `hawser log`: the position of a record, and its content. */
 export interface LogLine {

@@ -3,9 +3,9 @@ import { stat } from "node:fs/promises";
 import type { OwnFunctions } from "../../codegen/interpret/functions.ts";
 import type { Model } from "../../codegen/model/model.ts";
 import { reasonOf } from "../../codegen/output.ts";
-import type { SnapshotRecord } from "../../runtime/engine/inspection/index.ts";
-import type { LogSource } from "../../runtime/engine/inspection/log-source.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
+import type { SnapshotRecord } from "../../runtime/storage/engine/inspection/index.ts";
+import type { LogSource } from "../../runtime/storage/engine/inspection/log-source.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "../command.ts";
 import { ownFunctions } from "../schema/own-functions.ts";
 import { loadSchemaFile } from "../schema/schema-file.ts";
@@ -93,7 +93,7 @@ async function sourceOf(store: SelectedStore | undefined, operands: readonly str
     const hint = path.includes("://") ? ". hawser log takes a data directory or a backup file, not a URL" : "";
     throw new CommandError(`cannot read ${path}: ${reasonOf(cause)}${hint}`, { cause });
   });
-  const { isMemberSource } = await import("../../runtime/engine/inspection/index.ts");
+  const { isMemberSource } = await import("../../runtime/storage/engine/inspection/index.ts");
   if (await isMemberSource(path)) return { kind: "member", path };
   return stats.isDirectory() ? { kind: "directory", directory: path } : { kind: "backup", path };
 }
@@ -143,7 +143,7 @@ function hintingReader(output: CommandOutput): PayloadReader {
  * cannot be used, payloads stay bytes.
  */
 async function catalogReader(records: AsyncIterable<SnapshotRecord>, output: CommandOutput) {
-  const { catalogIn } = await import("../../runtime/engine/inspection/index.ts");
+  const { catalogIn } = await import("../../runtime/storage/engine/inspection/index.ts");
   // The log of a store with a damaged snapshot is still of use, and printing the snapshot names the damage.
   const catalog = await catalogIn(records).catch(() => undefined);
   if (catalog === undefined) return undefined;
@@ -172,14 +172,14 @@ async function readerOf(model: Model, commands: string, functions: OwnFunctions)
 // The readers need generated code. They are imported late, because the other commands must run without that code.
 
 async function openStore(store: Store): Promise<LogSource> {
-  const { openDirectorySource, openMemberSource } = await import("../../runtime/engine/inspection/index.ts");
+  const { openDirectorySource, openMemberSource } = await import("../../runtime/storage/engine/inspection/index.ts");
   if (store.kind === "directory") return openDirectorySource(store.directory);
   if (store.kind === "member") return openMemberSource(store.path);
-  return (await import("../../runtime/engine/inspection/etcd-source.ts")).openEtcdSource(store.options);
+  return (await import("../../runtime/storage/engine/inspection/etcd-source.ts")).openEtcdSource(store.options);
 }
 
 async function* storeLines(store: Store, range: Range, readerFor: ReaderChoice): AsyncIterable<LogLine> {
-  const inspection = await import("../../runtime/engine/inspection/index.ts");
+  const inspection = await import("../../runtime/storage/engine/inspection/index.ts");
   const { chunksWithoutRows, readLog, readSnapshot } = inspection;
   const source = await openStore(store);
   try {
@@ -203,8 +203,8 @@ async function* storeLines(store: Store, range: Range, readerFor: ReaderChoice):
 }
 
 async function* backupLines(path: string, readerFor: ReaderChoice): AsyncIterable<LogLine> {
-  const inspection = await import("../../runtime/engine/inspection/index.ts");
-  const { readBackup } = await import("../../runtime/server/backup/backup-file.ts");
+  const inspection = await import("../../runtime/storage/engine/inspection/index.ts");
+  const { readBackup } = await import("../../runtime/operations/backup/backup-file.ts");
   let takenAt = "";
   async function* records(): AsyncGenerator<SnapshotRecord> {
     for await (const part of readBackup(createReadStream(path))) {
@@ -231,7 +231,7 @@ async function* backupLines(path: string, readerFor: ReaderChoice): AsyncIterabl
  * Prints no faster than the reader reads, so that a long log needs no memory, and stops when the reader closes the output.
  */
 async function printAll(lines: AsyncIterable<LogLine>, textOf: (line: LogLine) => string, output: CommandOutput) {
-  const { EngineError } = await import("../../runtime/engine/inspection/index.ts");
+  const { EngineError } = await import("../../runtime/storage/engine/inspection/index.ts");
   let waiting = 0;
   try {
     for await (const line of lines) {

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
-import type { EtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
 import { secretOf } from "../../runtime/run/settings.ts";
 import { booleanOf } from "../../runtime/run/variables.ts";
-import { keyFileText } from "../../runtime/security/key-file-text.ts";
-import { readSecretFile } from "../../runtime/security/secret-file.ts";
-import { leavesMachineInClearText } from "../../runtime/shell/clear-text.ts";
+import { keyFileText } from "../../runtime/security/keys/key-file-text.ts";
+import { readSecretFile } from "../../runtime/security/keys/secret-file.ts";
+import { leavesMachineInClearText } from "../../runtime/shared/shell/clear-text.ts";
+import type { EtcdEngineOptions } from "../../runtime/storage/engine/etcd/options.ts";
 import { CommandError } from "../command.ts";
 import { asCommandError } from "../describe.ts";
 

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import type { ReleaseRecord } from "../../runtime/release/record.ts";
+import type { ReleaseRecord } from "../../runtime/shared/release/record.ts";
 import { jsonLines } from "../json-lines.ts";
 import { shapeErrorsOf } from "../json-shape.ts";
 import { conditionOfEnding } from "../model/flow-messages.ts";

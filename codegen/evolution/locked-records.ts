@@ -1,8 +1,8 @@
 /** The lock repeats the changes of each release, so that a history from another branch, or a mixture of two, is noticed. */
-import { lastingChanges } from "../../runtime/release/changes.ts";
-import { compareRecords, type Difference } from "../../runtime/release/compare-records.ts";
-import { type History, oldestServed } from "../../runtime/release/history.ts";
-import { type Change, type ReleaseRecord, readRecords } from "../../runtime/release/record.ts";
+import { lastingChanges } from "../../runtime/shared/release/changes.ts";
+import { compareRecords, type Difference } from "../../runtime/shared/release/compare-records.ts";
+import { type History, oldestServed } from "../../runtime/shared/release/history.ts";
+import { type Change, type ReleaseRecord, readRecords } from "../../runtime/shared/release/record.ts";
 import type { Lock } from "./lock.ts";
 
 /** The first release has no changes, so it has no record. */

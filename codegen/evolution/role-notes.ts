@@ -1,4 +1,4 @@
-import { readRecords } from "../../runtime/release/record.ts";
+import { readRecords } from "../../runtime/shared/release/record.ts";
 import type { SchemaDocument } from "../schema/document.ts";
 import { releasedOrder } from "../schema/short/role-priorities.ts";
 import { listText, own } from "../schema/short/short-document.ts";

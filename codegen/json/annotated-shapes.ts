@@ -7,7 +7,7 @@ import { inferredPresentation } from "../schema/short/presentation.ts";
 import { jsonShapes, type Shape } from "./json-shapes.ts";
 import { recordsOf } from "./records.ts";
 
-/** The shapes with what imports, exports and the admin page need in addition. runtime/service/inspection/row-shapes.ts reads them. */
+/** The shapes with what imports, exports and the admin page need in addition. runtime/service/machine/inspection/row-shapes.ts reads them. */
 export function annotatedShapes(model: Model, document: SchemaDocument): Readonly<Record<string, Shape>> {
   const { shortForm } = document;
   const { timeUnits = {} } = shortForm ? (shortForm.presentation ?? inferredPresentation(document)) : {};

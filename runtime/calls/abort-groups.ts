@@ -1,4 +1,4 @@
-import { withMethods } from "../shell/check-options.ts";
+import { withMethods } from "../shared/shell/check-options.ts";
 
 /** Groups items by their `AbortSignal`. Each signal gets one listener, because Node warns of more than ten. */
 export class AbortGroups<Item> {

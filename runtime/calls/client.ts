@@ -1,9 +1,9 @@
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
-import { Alarm } from "../shell/alarm.ts";
-import { callSafely } from "../shell/call-safely.ts";
-import { checkKeys, count, duration, flag, numberAmong } from "../shell/check-options.ts";
-import { atEndOfTurn, inMicrotask } from "../shell/next-turn.ts";
+import { Alarm } from "../shared/shell/alarm.ts";
+import { callSafely } from "../shared/shell/call-safely.ts";
+import { checkKeys, count, duration, flag, numberAmong } from "../shared/shell/check-options.ts";
+import { atEndOfTurn, inMicrotask } from "../shared/shell/next-turn.ts";
 import { AbortGroups } from "./abort-groups.ts";
 import { Answers } from "./answers.ts";
 import type { Call, Failure, Receiver } from "./core/call.ts";

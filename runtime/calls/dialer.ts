@@ -1,9 +1,9 @@
 import { Backoff } from "../protocol/client/backoff.ts";
 import { limits as sessionLimits } from "../protocol/client/limits.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
-import { deferred } from "../shell/deferred.ts";
-import { nextTurn } from "../shell/next-turn.ts";
-import { withTimeout } from "../shell/with-timeout.ts";
+import { deferred } from "../shared/shell/deferred.ts";
+import { nextTurn } from "../shared/shell/next-turn.ts";
+import { withTimeout } from "../shared/shell/with-timeout.ts";
 import type { Failure } from "./core/call.ts";
 import type { TypedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";

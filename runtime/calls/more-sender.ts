@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { nextTurn } from "../shell/next-turn.ts";
+import { nextTurn } from "../shared/shell/next-turn.ts";
 import type { Flow } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";
 

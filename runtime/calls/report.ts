@@ -1,7 +1,7 @@
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
-import { callSafely, warn } from "../shell/call-safely.ts";
-import { describe } from "../shell/check-options.ts";
+import { callSafely, warn } from "../shared/shell/call-safely.ts";
+import { describe } from "../shared/shell/check-options.ts";
 import type { PeerError } from "./core/peer-error.ts";
 
 /** Passes an error to the program's callback. Warns if there is none, or if the callback fails. */

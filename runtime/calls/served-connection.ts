@@ -1,6 +1,6 @@
-import { Alarm } from "../shell/alarm.ts";
-import { type Deferred, deferred } from "../shell/deferred.ts";
-import { inMicrotask, nextTurn } from "../shell/next-turn.ts";
+import { Alarm } from "../shared/shell/alarm.ts";
+import { type Deferred, deferred } from "../shared/shell/deferred.ts";
+import { inMicrotask, nextTurn } from "../shared/shell/next-turn.ts";
 import type { ClientIdentity } from "../transport/transport.ts";
 import type { Calls, CallTypes, TypedMessage, VersionedMessage } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";

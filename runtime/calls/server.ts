@@ -1,6 +1,6 @@
-import { checkKeys, count, duration, withMethods } from "../shell/check-options.ts";
-import { deferred } from "../shell/deferred.ts";
-import { withTimeout } from "../shell/with-timeout.ts";
+import { checkKeys, count, duration, withMethods } from "../shared/shell/check-options.ts";
+import { deferred } from "../shared/shell/deferred.ts";
+import { withTimeout } from "../shared/shell/with-timeout.ts";
 import type { ClientIdentity } from "../transport/transport.ts";
 import type { Calls, CallTypes } from "./core/flows.ts";
 import { limits } from "./core/limits.ts";

@@ -1,9 +1,9 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { withMethods } from "../shell/check-options.ts";
-import { deferred } from "../shell/deferred.ts";
-import { inMicrotask, nextTurn } from "../shell/next-turn.ts";
-import { withTimeout } from "../shell/with-timeout.ts";
+import { withMethods } from "../shared/shell/check-options.ts";
+import { deferred } from "../shared/shell/deferred.ts";
+import { inMicrotask, nextTurn } from "../shared/shell/next-turn.ts";
+import { withTimeout } from "../shared/shell/with-timeout.ts";
 import { UnfinishedFrame } from "../transport/unfinished-frames.ts";
 import { type DecoderOptions, type FrameEnd, frameOnLine, StreamDecoder } from "../wire/index.ts";
 import { takeFromReader } from "../wire/stream/message-reader.ts";

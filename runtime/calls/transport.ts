@@ -1,5 +1,5 @@
 import { RequestError } from "../protocol/shared/errors.ts";
-import { withMethods } from "../shell/check-options.ts";
+import { withMethods } from "../shared/shell/check-options.ts";
 import type { ClientConnection, Listener, RoutingId, SendQueue, Transport } from "../transport/transport.ts";
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
 import { requestsOfServer } from "./core/answer-frames.ts";

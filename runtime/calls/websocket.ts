@@ -1,6 +1,6 @@
 /** What typed calls need of a client's WebSocket. It is not in the transport, because every web page loads that. */
 
-import { withTimeout } from "../shell/with-timeout.ts";
+import { withTimeout } from "../shared/shell/with-timeout.ts";
 import { type ClientConnection, endedByServer } from "../transport/transport.ts";
 import { limits } from "./core/limits.ts";
 import { pause } from "./link.ts";

@@ -1,6 +1,6 @@
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { flag, withMethods } from "../shell/check-options.ts";
-import { refuseWorkerThread } from "../shell/zeromq-thread.ts";
+import { flag, withMethods } from "../shared/shell/check-options.ts";
+import { refuseWorkerThread } from "../shared/shell/zeromq-thread.ts";
 import { type CallClient, type CallClientOptions, openClient } from "./client.ts";
 import { requestsOfServer } from "./core/answer-frames.ts";
 import { type Calls, type CallTypes, type FamilyCodec, type Flow, isStream } from "./core/flows.ts";

@@ -1,5 +1,5 @@
 import { Fifo } from "../protocol/collections/fifo.ts";
-import { inNextTurn } from "../shell/next-turn.ts";
+import { inNextTurn } from "../shared/shell/next-turn.ts";
 import { onAbort } from "./signals.ts";
 
 /**

@@ -3,7 +3,7 @@ import { InvalidArgumentError, messageOf, RequestError } from "../protocol/share
 import { versionsIn } from "../protocol/shared/negotiation.ts";
 import { copyOut, isBytes } from "../protocol/shared/own-bytes.ts";
 import { type PayloadDecoder, type PayloadEncoder, withSoleAnswer } from "../protocol/shared/payload-codec.ts";
-import { checkKeys, describe } from "../shell/check-options.ts";
+import { checkKeys, describe } from "../shared/shell/check-options.ts";
 
 /**
  * Encoders and decoders for a client's payloads. Each is optional: without one, that kind of payload is a `Uint8Array`.

@@ -8,7 +8,7 @@ import { hasDefaultKey, keysOf, recallNotice } from "../protocol/shared/job-noti
 import { refusalsCapability } from "../protocol/shared/overload.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
 import type { TraceContext } from "../protocol/shared/trace-context.ts";
-import { inMicrotask } from "../shell/next-turn.ts";
+import { inMicrotask } from "../shared/shell/next-turn.ts";
 import { Client } from "./client.ts";
 import type { BytesCodec } from "./codec.ts";
 import {

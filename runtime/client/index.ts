@@ -20,9 +20,9 @@ export {
 } from "../protocol/shared/errors.ts";
 export type { PayloadCodec, PayloadDecoder, PayloadEncoder } from "../protocol/shared/payload-codec.ts";
 export type { TraceContext } from "../protocol/shared/trace-context.ts";
-export type { Logger } from "../telemetry/logging.ts";
-export type { AttributesOf, CollectedName, HistogramName, MetricName } from "../telemetry/metrics.ts";
-export type { ObservationOptions } from "../telemetry/options.ts";
+export type { Logger } from "../shared/telemetry/logging.ts";
+export type { AttributesOf, CollectedName, HistogramName, MetricName } from "../shared/telemetry/metrics.ts";
+export type { ObservationOptions } from "../shared/telemetry/options.ts";
 export type {
   Attributes,
   MetricSource,
@@ -32,7 +32,7 @@ export type {
   SpanOptions,
   Telemetry,
   Tracer,
-} from "../telemetry/telemetry.ts";
+} from "../shared/telemetry/telemetry.ts";
 export type { TransportName } from "../transport/named.ts";
 export type { ClientConnection, ConnectionHandlers, LongFrame, MemberLink, Transport } from "../transport/transport.ts";
 export { type Client, connect, createClient } from "./client.ts";

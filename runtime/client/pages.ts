@@ -1,6 +1,6 @@
 import { callListener } from "#needs-node";
 import { InvalidArgumentError, isRequestError } from "../protocol/shared/errors.ts";
-import { inMicrotask } from "../shell/next-turn.ts";
+import { inMicrotask } from "../shared/shell/next-turn.ts";
 import type { Client } from "./client.ts";
 import type { AnswerOf, Asking, ClientCodec, QueryOf, QueryResultOf } from "./codec.ts";
 import type { Subscription, WatchState } from "./watches.ts";

@@ -1,7 +1,7 @@
 import { limits } from "../protocol/client/limits.ts";
 import { type RetryOptions, RetryPolicy } from "../protocol/client/retry-policy.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { checkKeys, count, describe, optionalDuration } from "../shell/check-options.ts";
+import { checkKeys, count, describe, optionalDuration } from "../shared/shell/check-options.ts";
 
 /**
  * Creates the value of a client's option `retry`: its own delays between attempts to connect, its circuit breakers, and its

@@ -4,7 +4,7 @@ import type { ClientEvent } from "../protocol/client/client-events.ts";
 import { HandledRequests } from "../protocol/client/handled-requests.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
 import type { PayloadDecoder } from "../protocol/shared/payload-codec.ts";
-import { inMicrotask, inNextTurn } from "../shell/next-turn.ts";
+import { inMicrotask, inNextTurn } from "../shared/shell/next-turn.ts";
 import type { CheckedConnectOptions } from "./options.ts";
 import { Stream } from "./stream.ts";
 

@@ -1,6 +1,6 @@
 /** What the generated `client.ts` of a service in the short form needs. Programs call `connect` of that file. */
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { describe } from "../shell/check-options.ts";
+import { describe } from "../shared/shell/check-options.ts";
 import { type WebSocketOptions, webSocket } from "../transport/websocket/client.ts";
 import { type Removals, withoutRemoved } from "../wire/json/converted-values.ts";
 import { type Client, connect } from "./client.ts";

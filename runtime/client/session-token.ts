@@ -4,7 +4,7 @@ import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import { InvalidArgumentError, messageOf } from "../protocol/shared/errors.ts";
 import { isBytes } from "../protocol/shared/own-bytes.ts";
-import { describe } from "../shell/check-options.ts";
+import { describe } from "../shared/shell/check-options.ts";
 
 /**
  * Encodes the token with which another process can continue a session. `schema/client-session.yaml` defines it; it has

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, isSessionError, RequestError } from "../protocol/shared/errors.ts";
-import { inNextTurn } from "../shell/next-turn.ts";
+import { inNextTurn } from "../shared/shell/next-turn.ts";
 import type { CheckedConnectOptions, ConnectOptions } from "./options.ts";
 import { type OpenClient, sessionKeepers } from "./session-keeper.ts";
 import { decodeSessionToken } from "./session-token.ts";

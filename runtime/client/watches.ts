@@ -3,7 +3,7 @@ import type { WatchId } from "../../generated/protocol/messages.ts";
 import type { ClientEvent, Staleness } from "../protocol/client/client-events.ts";
 import { InvalidArgumentError, RequestError } from "../protocol/shared/errors.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
-import { inMicrotask } from "../shell/next-turn.ts";
+import { inMicrotask } from "../shared/shell/next-turn.ts";
 import { type ClientCodec, decodedAnswer, encoded, nameOf } from "./codec.ts";
 import { shortText, type WatchOptions } from "./options.ts";
 import { onAbort } from "./signals.ts";

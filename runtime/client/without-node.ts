@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { describe, withMethods } from "../shell/check-options.ts";
+import { describe, withMethods } from "../shared/shell/check-options.ts";
 import type { Transport } from "../transport/transport.ts";
 import { webSocket } from "../transport/websocket/client.ts";
 

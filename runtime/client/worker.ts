@@ -9,8 +9,8 @@ import { keysOf } from "../protocol/shared/job-notices.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
-import { count, describe } from "../shell/check-options.ts";
-import { atEndOfTurn, inMicrotask } from "../shell/next-turn.ts";
+import { count, describe } from "../shared/shell/check-options.ts";
+import { atEndOfTurn, inMicrotask } from "../shared/shell/next-turn.ts";
 import {
   type AnswerOf,
   type BytesCodec,

@@ -1,29 +1,29 @@
 /** `AUTO_RESTORE`: a start fills a store that has no data from the archive, or from a member's later snapshot. */
 import { connect } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { EngineError } from "../engine/consensus.ts";
-import { hasData, openDirectorySource } from "../engine/inspection/index.ts";
-import { type SnapshotHead, snapshotHeadsIn } from "../engine/inspection/member-source.ts";
+import type { Archive } from "../operations/archive/archive.ts";
+import { type ArchiveView, chosenEntry, mayRestoreItself, UNNAMED } from "../operations/archive/history/ownership.ts";
+import type { ContinuousBackupOptions } from "../operations/archive/options.ts";
+import { archiveToRead } from "../operations/archive/options.ts";
+import { unreadArchive } from "../operations/archive/owner-guard.ts";
+import { refusedRestore, restoreCode } from "../operations/archive/owner-refusals.ts";
+import { readEnds, readView } from "../operations/archive/read-tree.ts";
+import { restoreAdvice, type StorePlace } from "../operations/archive/restore-advice.ts";
+import type { Moment } from "../operations/archive/restore-archive.ts";
+import { restoreState } from "../operations/archive/restore-run.ts";
+import { type TakeOver, takingOver } from "../operations/archive/take-over.ts";
+import type { RestoreTarget } from "../operations/backup/fill-store.ts";
+import { memberBackup } from "../operations/backup/member-backup.ts";
+import { fillFromBackup } from "../operations/backup/restore.ts";
 import type { MachineVersions } from "../protocol/replicated/machine-versions.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { positionOf } from "../protocol/shared/history.ts";
-import type { Archive } from "../server/archive/archive.ts";
-import { type ArchiveView, chosenEntry, mayRestoreItself, UNNAMED } from "../server/archive/history/ownership.ts";
-import type { ContinuousBackupOptions } from "../server/archive/options.ts";
-import { archiveToRead } from "../server/archive/options.ts";
-import { unreadArchive } from "../server/archive/owner-guard.ts";
-import { refusedRestore, restoreCode } from "../server/archive/owner-refusals.ts";
-import { readEnds, readView } from "../server/archive/read-tree.ts";
-import { restoreAdvice, type StorePlace } from "../server/archive/restore-advice.ts";
-import type { Moment } from "../server/archive/restore-archive.ts";
-import { restoreState } from "../server/archive/restore-run.ts";
-import { type TakeOver, takingOver } from "../server/archive/take-over.ts";
-import type { RestoreTarget } from "../server/backup/fill-store.ts";
-import { memberBackup } from "../server/backup/member-backup.ts";
-import { fillFromBackup } from "../server/backup/restore.ts";
 import { limits } from "../server/limits.ts";
-import { withTimeout } from "../shell/with-timeout.ts";
-import type { Logger } from "../telemetry/logging.ts";
+import { withTimeout } from "../shared/shell/with-timeout.ts";
+import type { Logger } from "../shared/telemetry/logging.ts";
+import { EngineError } from "../storage/engine/consensus.ts";
+import { hasData, openDirectorySource } from "../storage/engine/inspection/index.ts";
+import { type SnapshotHead, snapshotHeadsIn } from "../storage/engine/inspection/member-source.ts";
 import type { Certificates } from "./certificates.ts";
 import { etcdOptionsOf, membershipOf, membersOf, mustExist } from "./membership.ts";
 import { compareOffers, endOf, laterSnapshot } from "./restore-offers.ts";
@@ -227,7 +227,7 @@ function targetOf(settings: Settings, certificates: Certificates): RestoreTarget
     engine: async () => (await membershipOf(settings, certificates, false)).engine,
     async hasData() {
       if (settings.text("etcd") === undefined) return hasData(() => openDirectorySource(settings.text("data") ?? ""));
-      const { etcdHasData } = await import("../engine/inspection/etcd-source.ts");
+      const { etcdHasData } = await import("../storage/engine/inspection/etcd-source.ts");
       return etcdHasData(etcdOptionsOf(settings, certificates));
     },
   };

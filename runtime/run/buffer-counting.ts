@@ -1,5 +1,5 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { heapLimitBytes, nodeFlags } from "../shell/heap-gauge.ts";
+import { heapLimitBytes, nodeFlags } from "../shared/shell/heap-gauge.ts";
 
 /**
  * Keeps long answers from causing full collections. V8 14 starts one after each 64 MB of new buffers, and each visits the whole

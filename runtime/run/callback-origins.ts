@@ -1,6 +1,6 @@
-import { inOrigin } from "../shell/origins.ts";
-import { loggedError } from "../telemetry/logged-errors.ts";
-import type { Logger } from "../telemetry/logging.ts";
+import { inOrigin } from "../shared/shell/origins.ts";
+import { loggedError } from "../shared/telemetry/logged-errors.ts";
+import type { Logger } from "../shared/telemetry/logging.ts";
 import type { ProgramOptions } from "./options.ts";
 
 /** Any request can cause a call of these functions, so the work that they leave behind must not end the process. */

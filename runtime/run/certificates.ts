@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { parseCertificates, parseTlsPair, type TlsPair } from "../security/tls-pair.ts";
-import type { Logger } from "../telemetry/logging.ts";
-import type { Recorder, Telemetry } from "../telemetry/telemetry.ts";
+import { parseCertificates, parseTlsPair, type TlsPair } from "../security/keys/tls-pair.ts";
+import type { Logger } from "../shared/telemetry/logging.ts";
+import type { Recorder, Telemetry } from "../shared/telemetry/telemetry.ts";
 import { limits } from "./limits.ts";
 import type { Settings } from "./settings.ts";
 

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { decodeZ85 } from "../security/z85.ts";
+import { decodeZ85 } from "../security/keys/z85.ts";
 import { WireError } from "../wire/index.ts";
 import type { ClaimsType } from "./claims-type.ts";
 import { parseJsonObject } from "./json-file.ts";

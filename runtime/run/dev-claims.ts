@@ -1,7 +1,7 @@
-import { isLoopback } from "../access/local.ts";
-import type { FindUser } from "../access/visitor.ts";
 import { ownerOf } from "../protocol/server/client-identity.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
+import { isLoopback } from "../security/access/local.ts";
+import type { FindUser } from "../security/access/visitor.ts";
 import type { ServerOptions } from "../server/options.ts";
 import type { ClaimsType } from "./claims-type.ts";
 

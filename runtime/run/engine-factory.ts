@@ -1,4 +1,4 @@
-import type { ConsensusEngine } from "../engine/consensus.ts";
+import type { ConsensusEngine } from "../storage/engine/consensus.ts";
 
 /** Creates the engine of one member. The server starts and stops it. */
 export type EngineFactory = (settings: EngineSettings) => ConsensusEngine | Promise<ConsensusEngine>;

@@ -1,10 +1,10 @@
 /** `--export-archive`: replays an archive up to one entry, and writes that state as a backup. `hawser rows --server` reads it. */
 import { open, rm } from "node:fs/promises";
+import { archiveToRead } from "../operations/archive/options.ts";
+import { withIntactFiles } from "../operations/archive/restore-run.ts";
+import { type StateChoice, wantedBy } from "../operations/archive/wanted-state.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { archiveToRead } from "../server/archive/options.ts";
-import { withIntactFiles } from "../server/archive/restore-run.ts";
-import { type StateChoice, wantedBy } from "../server/archive/wanted-state.ts";
 import type { Server } from "../server/server.ts";
 import type { ProgramOptions } from "./options.ts";
 import { withServerOn } from "./replaying-server.ts";

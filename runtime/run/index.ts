@@ -1,7 +1,7 @@
 /** Entry point `hawser/run`: one call that runs a server in production, as the job of its process or as a part of a program. */
-export type { FindUser, Visitor, WebSocketUser } from "../access/visitor.ts";
-export { asCaller, type CallerClient, type CallerOptions } from "../app/as-caller.ts";
-export type { AppOptions } from "../app/options.ts";
+export type { FindUser, Visitor, WebSocketUser } from "../security/access/visitor.ts";
+export { asCaller, type CallerClient, type CallerOptions } from "../service/app/as-caller.ts";
+export type { AppOptions } from "../service/app/options.ts";
 export type { EngineFactory, EngineSettings } from "./engine-factory.ts";
 export type { JwtProvider } from "./jwt/providers.ts";
 export { type JwtUsers, type JwtUsersOptions, jwtUsers } from "./jwt-users.ts";

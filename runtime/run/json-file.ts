@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { keyFileText } from "../security/key-file-text.ts";
+import { keyFileText } from "../security/keys/key-file-text.ts";
 import { parseJson, WireError } from "../wire/index.ts";
 
 /** Reads a file that must have a JSON object, such as `example`. Throws `InvalidArgumentError`. */

@@ -1,5 +1,5 @@
-import { formatLine, type LineFormat } from "../telemetry/log-lines.ts";
-import type { Logger } from "../telemetry/logging.ts";
+import { formatLine, type LineFormat } from "../shared/telemetry/log-lines.ts";
+import type { Logger } from "../shared/telemetry/logging.ts";
 import type { Settings } from "./settings.ts";
 
 /** A logger that writes one line for each event: JSON for programs, or text for a terminal. */

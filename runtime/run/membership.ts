@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
-import type { ConsensusEngine } from "../engine/consensus.ts";
-import { DEFAULT_ETCD_PREFIX } from "../engine/engine-arguments.ts";
-import type { EtcdEngineOptions, EtcdSnapshotOptions } from "../engine/etcd/options.ts";
+import type { ClusterFlags } from "../operations/archive/restore-advice.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import type { ClusterFlags } from "../server/archive/restore-advice.ts";
 import type { ServerOptions } from "../server/options.ts";
+import type { ConsensusEngine } from "../storage/engine/consensus.ts";
+import { DEFAULT_ETCD_PREFIX } from "../storage/engine/engine-arguments.ts";
+import type { EtcdEngineOptions, EtcdSnapshotOptions } from "../storage/engine/etcd/options.ts";
 import type { Certificates } from "./certificates.ts";
 import { type SettingName, settingNames } from "./setting-table.ts";
 import type { Settings } from "./settings.ts";
@@ -20,7 +20,7 @@ export async function membershipOf(
 ): Promise<Membership> {
   settings.require("etcd", CLUSTER_SETTINGS);
   if (settings.text("etcd") !== undefined) return memberOfCluster(settings, certificates, needsStore);
-  const { lmdbEngine } = await import("../engine/lmdb/index.ts");
+  const { lmdbEngine } = await import("../storage/engine/lmdb/index.ts");
   const engine = lmdbEngine({ directory: settings.text("data") ?? "", mustExist: needsStore });
   return { ...placeOfSingleServer(settings), engine };
 }
@@ -93,7 +93,7 @@ async function engineOnEtcd(
   memberId: string,
   needsStore: boolean,
 ): Promise<ConsensusEngine> {
-  const { etcdEngine } = await import("../engine/etcd/index.ts");
+  const { etcdEngine } = await import("../storage/engine/etcd/index.ts");
   return etcdEngine({
     ...etcdOptionsOf(settings, certificates),
     memberId,

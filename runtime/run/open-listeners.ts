@@ -1,9 +1,9 @@
-import { isOnLoopback, namesThisMachine } from "../access/local.ts";
-import { hasApp } from "../app/options.ts";
 import { guardOf } from "../protocol/replicated/migrator.ts";
 import { parseCallerContext } from "../protocol/replicated/session.ts";
 import type { Guard } from "../protocol/replicated/state-machine.ts";
-import type { Logger } from "../telemetry/logging.ts";
+import { isOnLoopback, namesThisMachine } from "../security/access/local.ts";
+import { hasApp } from "../service/app/options.ts";
+import type { Logger } from "../shared/telemetry/logging.ts";
 import type { ProgramOptions } from "./options.ts";
 import type { Settings } from "./settings.ts";
 

@@ -1,12 +1,12 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { FindUser } from "../access/visitor.ts";
-import type { AppOptions } from "../app/options.ts";
-import type { ConsensusEngine } from "../engine/consensus.ts";
-import type { HttpApiOptions } from "../http/options.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
+import type { FindUser } from "../security/access/visitor.ts";
 import type { ServerOptions } from "../server/options.ts";
-import { describe, flag } from "../shell/check-options.ts";
+import type { AppOptions } from "../service/app/options.ts";
+import type { HttpApiOptions } from "../service/http/options.ts";
+import { describe, flag } from "../shared/shell/check-options.ts";
+import type { ConsensusEngine } from "../storage/engine/consensus.ts";
 import type { EngineFactory } from "./engine-factory.ts";
 import { settingsReplacedBy } from "./own-engine.ts";
 import { type SettingName, settingNames } from "./setting-table.ts";

@@ -1,5 +1,5 @@
-import type { ConsensusEngine } from "../engine/consensus.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
+import type { ConsensusEngine } from "../storage/engine/consensus.ts";
 import type { EngineFactory } from "./engine-factory.ts";
 import { CLUSTER_SETTINGS, type Membership, placeInCluster, placeOfSingleServer } from "./membership.ts";
 import { type SettingName, settingOf } from "./setting-table.ts";

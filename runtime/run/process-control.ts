@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import type { Logger } from "../telemetry/logging.ts";
+import type { Logger } from "../shared/telemetry/logging.ts";
 
 /** Calls `stop` at the first signal that asks for it. A second signal exits the process at once. */
 export function handleSignals(logger: Logger, stop: () => void, reload: () => void): void {

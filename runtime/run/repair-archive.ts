@@ -3,18 +3,19 @@
  * A first replay finds how far this code gives the recorded outcomes. A second one ends at the last change of the leader up
  * to there, and its state is uploaded. A restore then begins after the entries that need this code.
  */
-import { EngineError } from "../engine/consensus.ts";
+
+import { refuseMissingKey } from "../operations/archive/encryption-check.ts";
+import type { RestorePlan } from "../operations/archive/history/restore-plan.ts";
+import { REPAIR_ATTEMPT, type SnapshotFile, snapshotPath } from "../operations/archive/names.ts";
+import { archiveToRead } from "../operations/archive/options.ts";
+import { readView } from "../operations/archive/read-tree.ts";
+import { withIntactFiles } from "../operations/archive/restore-run.ts";
+import { uploadParts } from "../operations/archive/snapshot-upload.ts";
 import { FOR_ROLLBACK } from "../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { refuseMissingKey } from "../server/archive/encryption-check.ts";
-import type { RestorePlan } from "../server/archive/history/restore-plan.ts";
-import { REPAIR_ATTEMPT, type SnapshotFile, snapshotPath } from "../server/archive/names.ts";
-import { archiveToRead } from "../server/archive/options.ts";
-import { readView } from "../server/archive/read-tree.ts";
-import { withIntactFiles } from "../server/archive/restore-run.ts";
-import { uploadParts } from "../server/archive/snapshot-upload.ts";
 import type { Server } from "../server/server.ts";
+import { EngineError } from "../storage/engine/consensus.ts";
 import type { ProgramOptions } from "./options.ts";
 import { problemOf } from "./process-control.ts";
 import { type Replay, withServerOn } from "./replaying-server.ts";

@@ -2,17 +2,18 @@
  * `--replay-archive`: restores the archive's newest state into a temporary store, as `AUTO_RESTORE` does, and starts a real
  * server on it. That server listens only in memory and has no backup, so no client, worker or archive sees what it does.
  */
-import { EngineError } from "../engine/consensus.ts";
-import { openDirectorySource } from "../engine/inspection/index.ts";
-import { lmdbEngine } from "../engine/lmdb/index.ts";
+
+import type { ContinuousBackupOptions } from "../operations/archive/options.ts";
+import { archiveToRead } from "../operations/archive/options.ts";
+import { type RestoredState, restoreState } from "../operations/archive/restore-run.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import type { ContinuousBackupOptions } from "../server/archive/options.ts";
-import { archiveToRead } from "../server/archive/options.ts";
-import { type RestoredState, restoreState } from "../server/archive/restore-run.ts";
 import { createServer, type Server } from "../server/server.ts";
-import { heapLimitBytes } from "../shell/heap-gauge.ts";
+import { heapLimitBytes } from "../shared/shell/heap-gauge.ts";
+import { EngineError } from "../storage/engine/consensus.ts";
+import { openDirectorySource } from "../storage/engine/inspection/index.ts";
+import { lmdbEngine } from "../storage/engine/lmdb/index.ts";
 import type { ProgramOptions } from "./options.ts";
 import { problemOf } from "./process-control.ts";
 import type { Settings } from "./settings.ts";
@@ -74,7 +75,7 @@ async function restoreInto(
 /** The copy is in LMDB, which takes larger snapshots than a cluster's restore can put into etcd. */
 async function checkFitsEtcd(directory: string, settings: Settings): Promise<void> {
   if (settings.text("etcd") === undefined || settings.isOn("snapshotsInEtcd") === false) return;
-  const { collectChunks } = await import("../engine/etcd/snapshots/snapshot-writer.ts");
+  const { collectChunks } = await import("../storage/engine/etcd/snapshots/snapshot-writer.ts");
   const source = await openDirectorySource(directory);
   try {
     if (source.snapshot?.chunks !== undefined) await collectChunks(source.snapshot.chunks(), () => {});

@@ -1,10 +1,11 @@
 /** A server that only applies the entries of an archive, and adds none. */
-import type { ConsensusEngine } from "../engine/consensus.ts";
-import { lmdbEngine } from "../engine/lmdb/index.ts";
-import type { Archive } from "../server/archive/archive.ts";
-import type { RestorePlan } from "../server/archive/history/restore-plan.ts";
-import { copyPlan } from "../server/archive/restore-archive.ts";
+
+import type { Archive } from "../operations/archive/archive.ts";
+import type { RestorePlan } from "../operations/archive/history/restore-plan.ts";
+import { copyPlan } from "../operations/archive/restore-archive.ts";
 import { createServer, type Server } from "../server/server.ts";
+import type { ConsensusEngine } from "../storage/engine/consensus.ts";
+import { lmdbEngine } from "../storage/engine/lmdb/index.ts";
 import type { ProgramOptions } from "./options.ts";
 import type { Settings } from "./settings.ts";
 import { tableLoaderOf } from "./start-service.ts";

@@ -5,11 +5,11 @@
 import { decodeStoreMessage, encodeStoreMessage } from "../../generated/log/codec.ts";
 import type { RestoreOffer } from "../../generated/log/messages.ts";
 import type { Position } from "../../generated/protocol/messages.ts";
-import type { EtcdEngineOptions } from "../engine/etcd/options.ts";
-import type { SnapshotHead } from "../engine/inspection/member-source.ts";
+import { type ArchiveView, chosenEntry } from "../operations/archive/history/ownership.ts";
 import { newestLogFormat } from "../protocol/replicated/log-formats.ts";
 import { hasReached } from "../protocol/shared/history.ts";
-import { type ArchiveView, chosenEntry } from "../server/archive/history/ownership.ts";
+import type { EtcdEngineOptions } from "../storage/engine/etcd/options.ts";
+import type { SnapshotHead } from "../storage/engine/inspection/member-source.ts";
 
 /**
  * The members restore the snapshot of `holder`, because it has entries that the archive lacks. If no member has such a snapshot,
@@ -39,7 +39,7 @@ export async function compareOffers(
   end: Position,
   laterIndex: number | undefined,
 ): Promise<Verdict> {
-  const { exchangeOffers } = await import("../engine/inspection/etcd-source.ts");
+  const { exchangeOffers } = await import("../storage/engine/inspection/etcd-source.ts");
   const own = { type: "RestoreOffer", endIndex: end.index, endEpoch: end.epoch, laterIndex } as const;
   const stored = await exchangeOffers(etcd, encodeStoreMessage(own, newestLogFormat));
   const offers = new Map<string, RestoreOffer>();

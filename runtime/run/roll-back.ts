@@ -3,14 +3,14 @@
  * step is an ordinary entry of the log, so another run continues where a killed one has stopped.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import { EngineError } from "../engine/consensus.ts";
 import { versionsOf } from "../protocol/replicated/machine-versions.ts";
 import { FOR_ROLLBACK } from "../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { checkServerOptions } from "../server/options.ts";
 import { Server } from "../server/server.ts";
-import { safeLogger } from "../telemetry/logging.ts";
+import { safeLogger } from "../shared/telemetry/logging.ts";
+import { EngineError } from "../storage/engine/consensus.ts";
 import { createMemoryTransport } from "../transport/memory.ts";
 import { Certificates } from "./certificates.ts";
 import { lineLogger } from "./line-logger.ts";

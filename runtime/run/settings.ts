@@ -1,12 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
+import type { StateChoice } from "../operations/archive/wanted-state.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { withOptionNames } from "../protocol/shared/option-errors.ts";
-import { keyFileText } from "../security/key-file-text.ts";
-import { readSecretFile } from "../security/secret-file.ts";
-import type { StateChoice } from "../server/archive/wanted-state.ts";
-import { checkKeys, describe } from "../shell/check-options.ts";
-import { REMOVED_SETTINGS } from "../shell/removed-settings.ts";
+import { keyFileText } from "../security/keys/key-file-text.ts";
+import { readSecretFile } from "../security/keys/secret-file.ts";
+import { checkKeys, describe } from "../shared/shell/check-options.ts";
+import { REMOVED_SETTINGS } from "../shared/shell/removed-settings.ts";
 import { flagOf, type SettingName, settingNames, settingOf } from "./setting-table.ts";
 import { booleanOf, checkVariableNames, shellProblem } from "./variables.ts";
 

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { userNameBytesMax } from "../access/visitor.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
-import { keyFileText } from "../security/key-file-text.ts";
+import { userNameBytesMax } from "../security/access/visitor.ts";
+import { keyFileText } from "../security/keys/key-file-text.ts";
 
 /** The users of a file. */
 export interface Users {

@@ -5,8 +5,8 @@ import { type Admission, allowancesOf, defaultAllowances, type Rates, ratesProbl
 import type { ServerEvent } from "../protocol/server/server-events.ts";
 import { capabilityOf } from "../protocol/shared/job-names.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { warn } from "../shell/call-safely.ts";
-import { checkKeys, describe } from "../shell/check-options.ts";
+import { warn } from "../shared/shell/call-safely.ts";
+import { checkKeys, describe } from "../shared/shell/check-options.ts";
 
 /**
  * Decides whether a client gets the session that it asks for. The server calls this function for every handshake,

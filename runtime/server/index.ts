@@ -4,25 +4,11 @@
  */
 export type { ProtocolVersion } from "../../generated/protocol/codec.ts";
 export type { Member } from "../../generated/protocol/messages.ts";
-export {
-  AmbiguousCommitError,
-  type Application,
-  type ConsensusEngine,
-  EngineError,
-  type EngineErrorCode,
-  type EngineFigures,
-  type Entry,
-  type KeptState,
-  type KeptStates,
-  type Leadership,
-  type LoadProgress,
-  type LogPosition,
-  type MemberNotes,
-  NotLeaderError,
-  type SnapshotRef,
-  UnavailableError,
-} from "../engine/consensus.ts";
 export { type Limits, limits } from "../limits.ts";
+export { type BackupBytes, type BackupInfo, verifyBackup } from "../operations/backup/backup-file.ts";
+export { type RestoreOptions, restoreBackup } from "../operations/backup/restore.ts";
+export type { Loading, ServedSession, ServerStatus } from "../operations/monitoring/server-status.ts";
+export type { FailedAttempt, ServiceStatus, UnfinishedWork } from "../operations/monitoring/service-status.ts";
 export type { WorkCounts } from "../protocol/replicated/jobs/job-queue.ts";
 export { type Jobs, jobsOf } from "../protocol/replicated/jobs/jobs-of.ts";
 export type {
@@ -59,7 +45,7 @@ export type {
   PayloadEncoder,
 } from "../protocol/shared/payload-codec.ts";
 export type { TraceContext } from "../protocol/shared/trace-context.ts";
-export type { Logger } from "../telemetry/logging.ts";
+export type { Logger } from "../shared/telemetry/logging.ts";
 export type {
   AttributesOf,
   Catalogue,
@@ -68,8 +54,8 @@ export type {
   MetricKind,
   MetricName,
   NameOfKind,
-} from "../telemetry/metrics.ts";
-export type { ObservationOptions } from "../telemetry/options.ts";
+} from "../shared/telemetry/metrics.ts";
+export type { ObservationOptions } from "../shared/telemetry/options.ts";
 export type {
   Attributes,
   MetricSource,
@@ -79,7 +65,25 @@ export type {
   SpanOptions,
   Telemetry,
   Tracer,
-} from "../telemetry/telemetry.ts";
+} from "../shared/telemetry/telemetry.ts";
+export {
+  AmbiguousCommitError,
+  type Application,
+  type ConsensusEngine,
+  EngineError,
+  type EngineErrorCode,
+  type EngineFigures,
+  type Entry,
+  type KeptState,
+  type KeptStates,
+  type Leadership,
+  type LoadProgress,
+  type LogPosition,
+  type MemberNotes,
+  NotLeaderError,
+  type SnapshotRef,
+  UnavailableError,
+} from "../storage/engine/consensus.ts";
 export type { TransportName } from "../transport/named.ts";
 export type {
   ClientConnection,
@@ -94,13 +98,9 @@ export type {
   Transport,
 } from "../transport/transport.ts";
 export type { AdmissionOptions, Authorize } from "./access.ts";
-export { type BackupBytes, type BackupInfo, verifyBackup } from "./backup/backup-file.ts";
-export { type RestoreOptions, restoreBackup } from "./backup/restore.ts";
 export type { GivenLimits } from "./limit-option.ts";
 export type { GatewayRoute } from "./member/gateway-listener.ts";
 export type { ListeningPlace } from "./member/listening.ts";
-export type { Loading, ServedSession, ServerStatus } from "./monitoring/server-status.ts";
-export type { FailedAttempt, ServiceStatus, UnfinishedWork } from "./monitoring/service-status.ts";
 export type { MoveLeadershipOptions, Upgrade, UpgradeOptions } from "./operations.ts";
 export type { ServerOptions } from "./options.ts";
 export { createServer, type Server, startServer } from "./server.ts";

@@ -2,7 +2,7 @@ import { type MemberLimits, limits as member } from "../protocol/member/limits.t
 import { type ReplicatedLimits, limits as replicated } from "../protocol/replicated/limits.ts";
 import { limits as endpoint, type ServerEndpointLimits } from "../protocol/server/limits.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { count, describe } from "../shell/check-options.ts";
+import { count, describe } from "../shared/shell/check-options.ts";
 
 /** The limits that one server can have of its own. The other limits belong to parts that the whole process shares. */
 export interface GivenLimits

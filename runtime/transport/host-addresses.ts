@@ -1,5 +1,5 @@
 import { lookup } from "node:dns/promises";
-import type { TcpAddress } from "../network/tcp-address.ts";
+import type { TcpAddress } from "./network/tcp-address.ts";
 
 /** Returns all addresses of a host name, in the order in which to try them. Rejects with the resolver's error. */
 export type Resolver = (host: string) => Promise<readonly string[]>;

@@ -1,7 +1,7 @@
-import { addressInUse } from "../network/listen-error.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { inNextTurn } from "../shell/next-turn.ts";
+import { inNextTurn } from "../shared/shell/next-turn.ts";
 import { limits } from "./limits.ts";
+import { addressInUse } from "./network/listen-error.ts";
 import type {
   ClientConnection,
   ClientIdentity,

@@ -1,6 +1,6 @@
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import type { CurveOptions } from "../security/curve-options.ts";
-import { describe, withMethods } from "../shell/check-options.ts";
+import type { CurveOptions } from "../security/keys/curve-options.ts";
+import { describe, withMethods } from "../shared/shell/check-options.ts";
 import type { Transport } from "./transport.ts";
 import { createZeromqTransport, zeromq } from "./zeromq/index.ts";
 import { createZmtpTransport, zmtp } from "./zmtp/index.ts";

@@ -1,5 +1,5 @@
-import { MemoryPool } from "../network/memory-pool.ts";
 import { limits } from "./limits.ts";
+import { MemoryPool } from "./network/memory-pool.ts";
 
 /**
  * Counts one connection's bytes of a frame whose end has not arrived, against `limits.unfinishedFramesBytesMax` for all servers

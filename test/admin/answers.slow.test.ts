@@ -2,7 +2,7 @@ import { limits } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { describe, expect, test } from "vitest";
 import { newestVersion } from "../../generated/protocol/versions.ts";
-import type { SessionsAnswer } from "../../runtime/admin/answers.ts";
+import type { SessionsAnswer } from "../../runtime/operations/admin/answers.ts";
 import { ask, changed, open, type Served, serve } from "../support/admin-stage.ts";
 import { until } from "../support/until.ts";
 

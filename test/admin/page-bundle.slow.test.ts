@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { adminPage } from "../../runtime/admin/generated/page.ts";
+import { adminPage } from "../../runtime/operations/admin/generated/page.ts";
 
 test("the admin page is one file that names no other", () => {
   const { html } = adminPage;

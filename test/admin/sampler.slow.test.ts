@@ -1,10 +1,10 @@
 import { prometheus } from "hawser/prometheus";
 import { limits } from "hawser/server";
 import { expect, test } from "vitest";
-import { Sampler } from "../../runtime/admin/sampler.ts";
-import { type SeriesId, series, seriesIds } from "../../runtime/admin/series.ts";
-import { metrics } from "../../runtime/telemetry/metrics.ts";
-import type { Observe } from "../../runtime/telemetry/telemetry.ts";
+import { Sampler } from "../../runtime/operations/admin/sampler.ts";
+import { type SeriesId, series, seriesIds } from "../../runtime/operations/admin/series.ts";
+import { metrics } from "../../runtime/shared/telemetry/metrics.ts";
+import type { Observe } from "../../runtime/shared/telemetry/telemetry.ts";
 
 test("every series is made of metrics of the catalogue, and of values that they have", () => {
   for (const source of Object.values(series)) {

@@ -1,7 +1,11 @@
 import { limits, type ServedSession, type Server } from "hawser/server";
 import { describe, expect, test } from "vitest";
-import { AdminAnswers } from "../../runtime/admin/admin-answers.ts";
-import { readSessionsQuestion, type SessionsQuestion, sessionsPage } from "../../runtime/admin/session-page.ts";
+import { AdminAnswers } from "../../runtime/operations/admin/admin-answers.ts";
+import {
+  readSessionsQuestion,
+  type SessionsQuestion,
+  sessionsPage,
+} from "../../runtime/operations/admin/session-page.ts";
 
 const COUNT = 100_000;
 

@@ -7,7 +7,7 @@ import { startService } from "hawser/run";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
 import { reportOf, type StatusAnswer } from "../../cli/cluster/service-report.ts";
-import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
+import { problemsOf } from "../../runtime/operations/monitoring/problems.ts";
 import { ask, cleanup, serve, token } from "../support/admin-stage.ts";
 import { Certificates } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";

@@ -3,7 +3,7 @@ import type { AuthorizationRequest } from "hawser/server";
 import { webSocket } from "hawser/transport/websocket";
 import { createZmtpTransport } from "hawser/transport/zmtp";
 import { expect, test } from "vitest";
-import { encodeIntroduction } from "../../runtime/access/app-identity.ts";
+import { encodeIntroduction } from "../../runtime/security/access/app-identity.ts";
 import { post } from "./post.ts";
 import { routes, start, textAt } from "./stage.ts";
 

@@ -4,7 +4,7 @@ import { gzipSync } from "node:zlib";
 import * as fc from "fast-check";
 import { InvalidArgumentError } from "hawser/server";
 import { expect, test, vi } from "vitest";
-import { RouteTable } from "../../runtime/app/route-table.ts";
+import { RouteTable } from "../../runtime/service/app/route-table.ts";
 import { freePort } from "../support/child-server.ts";
 import { until } from "../support/until.ts";
 import { useLimits } from "../support/use-limits.ts";

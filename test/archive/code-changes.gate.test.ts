@@ -1,12 +1,12 @@
 /** A disk is lost just after the code has changed, before the new code has uploaded a snapshot. */
 import { startService } from "hawser/run";
 import { beforeEach, describe, expect, test, vi } from "vitest";
+import { Archive } from "../../runtime/operations/archive/archive.ts";
 import { DEFAULTS } from "../../runtime/run/options.ts";
 import { repairArchive } from "../../runtime/run/repair-archive.ts";
 import { rollBack } from "../../runtime/run/roll-back.ts";
 import { Settings } from "../../runtime/run/settings.ts";
-import { Archive } from "../../runtime/server/archive/archive.ts";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { cleanup } from "../support/admin-stage.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 import { until } from "../support/until.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { restorableSpans } from "../../runtime/server/archive/history/restorable-spans.ts";
-import { planRestore, type Wanted } from "../../runtime/server/archive/history/restore-plan.ts";
-import { readTree } from "../../runtime/server/archive/read-tree.ts";
-import { withIntactFiles } from "../../runtime/server/archive/restore-run.ts";
+import { restorableSpans } from "../../runtime/operations/archive/history/restorable-spans.ts";
+import { planRestore, type Wanted } from "../../runtime/operations/archive/history/restore-plan.ts";
+import { readTree } from "../../runtime/operations/archive/read-tree.ts";
+import { withIntactFiles } from "../../runtime/operations/archive/restore-run.ts";
 import { ArchiveModel, type Entry, type Faults, lineOf, type Upload } from "../support/archive-model.ts";
 import { tries } from "../support/effort.ts";
 import { anySeed } from "../support/seed.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { crossesRelease } from "../../runtime/server/archive/history/code-changes.ts";
-import { planRestore } from "../../runtime/server/archive/history/restore-plan.ts";
-import { type ChainRecord, historyTree } from "../../runtime/server/archive/history/tree.ts";
-import { chainOf } from "../../runtime/server/archive/names.ts";
+import { crossesRelease } from "../../runtime/operations/archive/history/code-changes.ts";
+import { planRestore } from "../../runtime/operations/archive/history/restore-plan.ts";
+import { type ChainRecord, historyTree } from "../../runtime/operations/archive/history/tree.ts";
+import { chainOf } from "../../runtime/operations/archive/names.ts";
 
 const EPOCH = 7;
 

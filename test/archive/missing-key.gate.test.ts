@@ -1,6 +1,6 @@
 import { readFileSync, renameSync } from "node:fs";
 import { beforeEach, expect, test } from "vitest";
-import { isEncrypted } from "../../runtime/server/archive/sealing.ts";
+import { isEncrypted } from "../../runtime/operations/archive/sealing.ts";
 import { order } from "../support/operator-stage.ts";
 import { until } from "../support/until.ts";
 import { at, files, freshStage, KEY, removeOrigins, start, startAnew } from "./stage.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Origin } from "../../generated/chain-origin/messages.ts";
-import { planRestore, type Wanted } from "../../runtime/server/archive/history/restore-plan.ts";
-import { historyTree } from "../../runtime/server/archive/history/tree.ts";
+import { planRestore, type Wanted } from "../../runtime/operations/archive/history/restore-plan.ts";
+import { historyTree } from "../../runtime/operations/archive/history/tree.ts";
 import {
   type Chain,
   type ChainFiles,
@@ -13,15 +13,15 @@ import {
   partPath,
   partPathsOf,
   snapshotPath,
-} from "../../runtime/server/archive/names.ts";
-import { openingOf } from "../../runtime/server/archive/opening.ts";
-import type { ShippedEntry } from "../../runtime/server/archive/shipped-entries.ts";
+} from "../../runtime/operations/archive/names.ts";
+import { openingOf } from "../../runtime/operations/archive/opening.ts";
+import type { ShippedEntry } from "../../runtime/operations/archive/shipped-entries.ts";
 import {
   ShipperCore,
   type ShipperEffect,
   type ShipperEvent,
   type Task,
-} from "../../runtime/server/archive/shipper-core.ts";
+} from "../../runtime/operations/archive/shipper-core.ts";
 import { ServerLimits } from "../../runtime/server/limits.ts";
 import { anySeed } from "../support/seed.ts";
 import { seededRandom } from "../support/seeded-random.ts";

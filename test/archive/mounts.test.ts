@@ -4,7 +4,7 @@ import files from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { Archive } from "../../runtime/server/archive/archive.ts";
+import { Archive } from "../../runtime/operations/archive/archive.ts";
 import { newDirectory } from "../support/directories.ts";
 
 const store = { deployment: "shop", storeId: crypto.randomUUID(), index: 1, epoch: 1, deposed: [] };

@@ -1,7 +1,7 @@
 /** Writers of one file at a provider without conditional writes, in random orders of their requests. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { createByProposals, type ProposalPlace } from "../../runtime/server/archive/s3-proposals.ts";
+import { createByProposals, type ProposalPlace } from "../../runtime/operations/archive/s3-proposals.ts";
 import { tries } from "../support/effort.ts";
 
 const PATH = "owner/000002";

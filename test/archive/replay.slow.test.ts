@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import type { StateMachine } from "hawser/server";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { limits as etcdLimits } from "../../runtime/engine/etcd/limits.ts";
 import { DEFAULTS } from "../../runtime/run/options.ts";
 import { replayArchive } from "../../runtime/run/replay-archive.ts";
 import { Settings, type SettingValues } from "../../runtime/run/settings.ts";
+import { limits as etcdLimits } from "../../runtime/storage/engine/etcd/limits.ts";
 import { bytes, desk } from "../support/desk.ts";
 import { until } from "../support/until.ts";
 import { at, files, freshStage, restore, saying, start } from "./stage.ts";

@@ -1,10 +1,10 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { restorableSpans } from "../../runtime/server/archive/history/restorable-spans.ts";
-import { planRestore } from "../../runtime/server/archive/history/restore-plan.ts";
-import { historyTree } from "../../runtime/server/archive/history/tree.ts";
-import type { Chain, ChainFiles } from "../../runtime/server/archive/names.ts";
-import { withGuessedOrigins } from "../../runtime/server/archive/old-formats/guessed-origins.ts";
+import { restorableSpans } from "../../runtime/operations/archive/history/restorable-spans.ts";
+import { planRestore } from "../../runtime/operations/archive/history/restore-plan.ts";
+import { historyTree } from "../../runtime/operations/archive/history/tree.ts";
+import type { Chain, ChainFiles } from "../../runtime/operations/archive/names.ts";
+import { withGuessedOrigins } from "../../runtime/operations/archive/old-formats/guessed-origins.ts";
 
 const FILE_RESTORE = 100_000_009;
 

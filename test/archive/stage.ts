@@ -2,7 +2,7 @@ import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { createServer, limits, type Server, type ServerOptions, type ServerReport } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, vi } from "vitest";
-import type { ContinuousBackupOptions } from "../../runtime/server/archive/options.ts";
+import type { ContinuousBackupOptions } from "../../runtime/operations/archive/options.ts";
 import { cleanup, open, type Served, serve } from "../support/admin-stage.ts";
 import { bytes, desk, text } from "../support/desk.ts";
 import { operator, order } from "../support/operator-stage.ts";

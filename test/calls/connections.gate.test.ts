@@ -11,7 +11,7 @@ import { createZmtpTransport, zmtp } from "hawser/transport/zmtp";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { Dealer, Request, Router, Proxy as ZeromqProxy } from "zeromq";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { limits as transportLimits } from "../../runtime/transport/limits.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { freePort } from "../support/child-server.ts";

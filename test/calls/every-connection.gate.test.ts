@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import type { CallPeer } from "hawser/calls";
 import { expect } from "vitest";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { until } from "../support/until.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { keysOf, noData, numbers, start, testKinds } from "./cases.ts";

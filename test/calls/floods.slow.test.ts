@@ -1,7 +1,7 @@
 /** The cases that send more bytes than all queues hold, on each kind of connection. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { keysOf, noData, numbers, start, testKinds } from "./cases.ts";
 import { chunksOf, files, startFiles } from "./files.ts";
 import { type RequestHandlers, requestCalls } from "./generated/files/calls.ts";

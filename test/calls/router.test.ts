@@ -2,7 +2,7 @@ import { PassThrough } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type PeerError, type RouterSocket, serveZeromq } from "hawser/calls";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { type ClientHandlers, clientCalls } from "./generated/shelf/calls.ts";
 import { encodeClientMessage } from "./generated/shelf/codec.ts";
 import { shelf } from "./shelf.ts";

@@ -16,7 +16,7 @@ import {
 import { createMemoryTransport } from "hawser/transport/memory";
 import { MessageReader } from "hawser/wire";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { until } from "../support/until.ts";
 import { useLimits } from "../support/use-limits.ts";
 import type { ServerOptions } from "./connections.ts";

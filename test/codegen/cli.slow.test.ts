@@ -126,7 +126,7 @@ describe("hawser", () => {
     const bare = mkdtempSync(join(tmpdir(), "hawser-bare-"));
     try {
       // Copies the project without generated/, because the generator must run before that folder exists.
-      for (const part of ["cli", "codegen", "runtime", "schema"])
+      for (const part of ["cli", "codegen", "runtime", "schema", "scripts"])
         cpSync(join(root, part), join(bare, part), { recursive: true });
       cpSync(join(root, "package.json"), join(bare, "package.json"));
       symlinkSync(join(root, "node_modules"), join(bare, "node_modules"));
@@ -139,7 +139,7 @@ describe("hawser", () => {
 });
 
 describe("npm run codegen", () => {
-  const project = join(root, "cli/project/generate.ts");
+  const project = join(root, "scripts/generate.ts");
 
   test("explains itself", () => {
     const { status, stdout } = runProgram(project, ["--help"], directory);

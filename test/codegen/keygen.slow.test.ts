@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { readKeyPair, readPublicKey } from "../../runtime/security/index.ts";
+import { readKeyPair, readPublicKey } from "../../runtime/security/keys/index.ts";
 import { type Outcome, root, runProgram } from "../support/run-program.ts";
 
 let directory: string;

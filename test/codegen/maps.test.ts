@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { jsonShapes } from "../../codegen/json/json-shapes.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
-import { withSortedMaps } from "../../runtime/service/messages/sorted-maps.ts";
+import { withSortedMaps } from "../../runtime/service/machine/messages/sorted-maps.ts";
 import { jsonCodec } from "../../runtime/wire/index.ts";
 import * as small from "../../runtime/wire/small.ts";
 import { withFormerRules, withRepeatedKeys } from "../../runtime/wire/stored-rules.ts";

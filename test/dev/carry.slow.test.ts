@@ -4,13 +4,13 @@ import { carrySnapshot } from "../../cli/dev/carry-snapshot.ts";
 import { changedMessages } from "../../cli/dev/schema-changes.ts";
 import { stalledIn } from "../../cli/dev/snapshot-facts.ts";
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
-import { readSnapshotChunk } from "../../runtime/engine/log-reading.ts";
+import { backupFrames } from "../../runtime/operations/backup/backup-file.ts";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
-import { backupFrames } from "../../runtime/server/backup/backup-file.ts";
 import { snapshotChunks, viewOf } from "../../runtime/server/snapshots/snapshot.ts";
-import { NEVER } from "../../runtime/service/system/failures.ts";
-import { jobTimer } from "../../runtime/service/system/system-jobs.ts";
-import { beginTest } from "../../runtime/testing/test-machine.ts";
+import { NEVER } from "../../runtime/service/machine/system/failures.ts";
+import { jobTimer } from "../../runtime/service/machine/system/system-jobs.ts";
+import { beginTest } from "../../runtime/service/testing/test-machine.ts";
+import { readSnapshotChunk } from "../../runtime/storage/engine/log-reading.ts";
 import { build, clubOf, count, mail, type Own, runner, START, schemaOf } from "../support/club.ts";
 
 /** Stores data with one schema, carries it to an edited one, and starts the new code on the result. */

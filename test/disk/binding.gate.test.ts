@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { requireInstalled } from "../../runtime/shell/optional-package.ts";
+import { requireInstalled } from "../../runtime/shared/shell/optional-package.ts";
 import { root } from "../support/run-program.ts";
 
 test("the tests load the version of the binding that users install", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { WorkingStore } from "../../runtime/state/files/working-store.ts";
+import { WorkingStore } from "../../runtime/storage/state/files/working-store.ts";
 import { newDirectory } from "../support/directories.ts";
 import { checkpointsIn, startLedger } from "./ledger.ts";
 

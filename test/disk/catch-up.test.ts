@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import type { MemberNote } from "../../generated/log/messages.ts";
-import { nextRecoveryStep, type SearchInputs } from "../../runtime/engine/etcd/core/snapshot-search.ts";
-import { LogWindow } from "../../runtime/engine/etcd/snapshots/log-window.ts";
-import type { SnapshotCopy } from "../../runtime/engine/etcd/store/copy-records.ts";
-import type { StoreView } from "../../runtime/engine/etcd/store/store-transactions.ts";
 import type { MemberContext } from "../../runtime/protocol/member/member-context.ts";
 import { MemberNotes } from "../../runtime/protocol/member/member-notes.ts";
+import { nextRecoveryStep, type SearchInputs } from "../../runtime/storage/engine/etcd/core/snapshot-search.ts";
+import { LogWindow } from "../../runtime/storage/engine/etcd/snapshots/log-window.ts";
+import type { SnapshotCopy } from "../../runtime/storage/engine/etcd/store/copy-records.ts";
+import type { StoreView } from "../../runtime/storage/engine/etcd/store/store-transactions.ts";
 
 function held(memberId: string, index: number, isLost = false) {
   const place = { address: memberId, certificate: undefined, secret: new Uint8Array() };

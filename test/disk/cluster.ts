@@ -7,9 +7,9 @@ import { type Server, type ServerOptions, type ServerReport, startServer } from 
 import { etcdEngine } from "hawser/server/etcd";
 import { expect, onTestFinished } from "vitest";
 import { freePorts } from "../../examples/free-ports.ts";
-import { openEtcdSource } from "../../runtime/engine/inspection/etcd-source.ts";
-import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
-import { indexOfCheckpoint } from "../../runtime/state/files/checkpoint-files.ts";
+import { problemsOf } from "../../runtime/operations/monitoring/problems.ts";
+import { openEtcdSource } from "../../runtime/storage/engine/inspection/etcd-source.ts";
+import { indexOfCheckpoint } from "../../runtime/storage/state/files/checkpoint-files.ts";
 import { build, type Club, clubOf, count, runner, schemaOf } from "../support/club.ts";
 import { newPrefix } from "../support/real-etcd.ts";
 import { until } from "../support/until.ts";

@@ -20,8 +20,8 @@ import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-
 import { LocalCluster } from "../../examples/own-engine/local-cluster.ts";
 import { decodeKeptMessage, encodeKeptMessage } from "../../generated/kept-state/codec.ts";
 import { decodeLogMessage, encodeLogMessage } from "../../generated/log/codec.ts";
-import { keptFiles } from "../../runtime/engine/kept-files.ts";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
+import { keptFiles } from "../../runtime/storage/engine/kept-files.ts";
 import { servingOlder } from "../../verify/shared/batched-migrations.ts";
 import { open, type Served, serve } from "../support/admin-stage.ts";
 import { altered } from "../support/altered-engine.ts";

@@ -5,7 +5,7 @@ import {
   describeFiles,
   newCheckpointName,
   writeManifest,
-} from "../../runtime/state/files/checkpoint-files.ts";
+} from "../../runtime/storage/state/files/checkpoint-files.ts";
 
 /** Writes a checkpoint whose files have any content, for code that does not open them with RocksDB. */
 export async function writeCheckpoint(

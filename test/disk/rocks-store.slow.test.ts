@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { openRocksStore } from "../../runtime/state/files/rocks-store.ts";
-import { WorkingStore } from "../../runtime/state/files/working-store.ts";
-import { StateStore } from "../../runtime/state/state-store.ts";
+import { openRocksStore } from "../../runtime/storage/state/files/rocks-store.ts";
+import { WorkingStore } from "../../runtime/storage/state/files/working-store.ts";
+import { StateStore } from "../../runtime/storage/state/state-store.ts";
 import { newDirectory } from "../support/directories.ts";
 import { tries } from "../support/effort.ts";
 import { spillingOptions } from "../support/heap-store.ts";

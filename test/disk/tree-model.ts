@@ -1,7 +1,7 @@
 import { expect } from "vitest";
-import { MemoryTree } from "../../runtime/state/memory-tree.ts";
-import type { StateStore } from "../../runtime/state/state-store.ts";
-import type { Key, Span, Tree } from "../../runtime/state/tree.ts";
+import { MemoryTree } from "../../runtime/storage/state/memory-tree.ts";
+import type { StateStore } from "../../runtime/storage/state/state-store.ts";
+import type { Key, Span, Tree } from "../../runtime/storage/state/tree.ts";
 
 const units = ["", "\0", "a", "b", "\xfe", "\xff", "\u0100", "\ud800", "\uffff"];
 const heads = ["", "", "\uffff".repeat(599), "h".repeat(600), "h".repeat(5_000)];

@@ -19,7 +19,7 @@ test.runIf(process.platform === "linux").each([
   expect(binary.includes(needed)).toBe(true);
   binary.write(missing, binary.indexOf(needed));
   writeFileSync(file, binary);
-  const program = 'import("./runtime/state/files/rocks-binding.ts").then(({ loadBinding }) => loadBinding())';
+  const program = 'import("./runtime/storage/state/files/rocks-binding.ts").then(({ loadBinding }) => loadBinding())';
   const env = { ...process.env, ...withBindingOf(project), NODE_PATH: join(root, "node_modules") };
   const { stderr } = spawnSync("node", [...sourceFlags, "-e", program], { cwd: root, env, encoding: "utf8" });
   expect(stderr).toMatch(new RegExp(`this system cannot load: .*version \`${missing}' not found.* needs glibc 2.34`));

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
-import type { CurveOptions } from "../../runtime/security/curve-options.ts";
-import { generateKeyPair, type KeyPair } from "../../runtime/security/key-pair.ts";
+import type { CurveOptions } from "../../runtime/security/keys/curve-options.ts";
+import { generateKeyPair, type KeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { examineAt, Practice, verdict } from "../support/practice.ts";
 import { describeWithLibzmq } from "../support/real-libzmq.ts";
 

@@ -7,7 +7,7 @@ import {
   type Leadership,
   NotLeaderError,
   UnavailableError,
-} from "../../runtime/engine/consensus.ts";
+} from "../../runtime/storage/engine/consensus.ts";
 import { freePort } from "../support/child-server.ts";
 import { engineThat, examineAt, Practice, verdict } from "../support/practice.ts";
 import { slowed } from "../support/slowed-engine.ts";

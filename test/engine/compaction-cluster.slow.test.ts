@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
 import { decodeFileMessage } from "../../generated/member-snapshots/codec.ts";
 import type { SnapshotManifest } from "../../generated/member-snapshots/messages.ts";
-import { SnapshotFiles } from "../../runtime/engine/etcd/snapshots/snapshot-files.ts";
+import { SnapshotFiles } from "../../runtime/storage/engine/etcd/snapshots/snapshot-files.ts";
 import { administer, base64, describeWithEtcd, startEtcd } from "../support/real-etcd.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { useLimits } from "../support/use-limits.ts";

@@ -3,12 +3,12 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
-import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
-import { LmdbStore } from "../../runtime/engine/lmdb/lmdb-store.ts";
-import { DirectoryDisk } from "../../runtime/engine/lmdb/write-ahead-disk.ts";
-import { WriteAheadStore } from "../../runtime/engine/lmdb/write-ahead-store.ts";
-import { SingleMemberEngine } from "../../runtime/engine/single-member-engine.ts";
+import type { ConsensusEngine } from "../../runtime/storage/engine/consensus.ts";
+import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
+import { LmdbStore } from "../../runtime/storage/engine/lmdb/lmdb-store.ts";
+import { DirectoryDisk } from "../../runtime/storage/engine/lmdb/write-ahead-disk.ts";
+import { WriteAheadStore } from "../../runtime/storage/engine/lmdb/write-ahead-store.ts";
+import { SingleMemberEngine } from "../../runtime/storage/engine/single-member-engine.ts";
 import { copyStore } from "../support/copy-store.ts";
 import { bytes, Recorder } from "./recorder.ts";
 

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
-import type { EtcdEngineOptions, EtcdEngineReport } from "../../runtime/engine/etcd/index.ts";
-import type { QueryNoteStore } from "../../runtime/engine/query-notes.ts";
-import { watchdogThread } from "../../runtime/server/watchdog/watchdog-thread.ts";
+import { watchdogThread } from "../../runtime/operations/watchdog/watchdog-thread.ts";
+import type { EtcdEngineOptions, EtcdEngineReport } from "../../runtime/storage/engine/etcd/index.ts";
+import type { QueryNoteStore } from "../../runtime/storage/engine/query-notes.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
 import { newWatchedMember } from "../support/watched-member.ts";

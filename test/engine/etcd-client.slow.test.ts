@@ -1,9 +1,14 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
-import type { Compare, RequestFailure, Transaction, WatchEvent } from "../../runtime/engine/etcd/client/etcd-api.ts";
-import { EtcdClient, type EtcdClientOptions } from "../../runtime/engine/etcd/client/etcd-client.ts";
-import { EtcdRequestError } from "../../runtime/engine/etcd/client/etcd-failure.ts";
 import { limits } from "../../runtime/limits.ts";
+import type {
+  Compare,
+  RequestFailure,
+  Transaction,
+  WatchEvent,
+} from "../../runtime/storage/engine/etcd/client/etcd-api.ts";
+import { EtcdClient, type EtcdClientOptions } from "../../runtime/storage/engine/etcd/client/etcd-client.ts";
+import { EtcdRequestError } from "../../runtime/storage/engine/etcd/client/etcd-failure.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { administer, describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";

@@ -1,6 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { describe, expect, test } from "vitest";
-import { requestErrorOf } from "../../runtime/engine/etcd/client/etcd-failure.ts";
+import { requestErrorOf } from "../../runtime/storage/engine/etcd/client/etcd-failure.ts";
 
 const { DEADLINE_EXCEEDED, FAILED_PRECONDITION, INVALID_ARGUMENT, OUT_OF_RANGE, PERMISSION_DENIED } = status;
 const { CANCELLED, DATA_LOSS, INTERNAL, RESOURCE_EXHAUSTED, UNAUTHENTICATED, UNAVAILABLE, UNKNOWN } = status;

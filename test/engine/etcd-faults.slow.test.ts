@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import type { EtcdEngineReport } from "../../runtime/engine/etcd/index.ts";
+import type { EtcdEngineReport } from "../../runtime/storage/engine/etcd/index.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { administer, base64, describeWithEtcd, newPrefix, startEtcd } from "../support/real-etcd.ts";
 import { etcdLeaderOf } from "./etcd-leader.ts";

@@ -1,6 +1,6 @@
 import { expect, onTestFinished } from "vitest";
-import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
-import { type EtcdEngineOptions, etcdEngine } from "../../runtime/engine/etcd/index.ts";
+import type { ConsensusEngine } from "../../runtime/storage/engine/consensus.ts";
+import { type EtcdEngineOptions, etcdEngine } from "../../runtime/storage/engine/etcd/index.ts";
 import { bytes, Recorder } from "./recorder.ts";
 
 /** A member of a service, and the events that its application got. */

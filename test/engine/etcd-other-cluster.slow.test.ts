@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { openEtcdSource } from "../../runtime/engine/inspection/etcd-source.ts";
 import { limits } from "../../runtime/limits.ts";
+import { openEtcdSource } from "../../runtime/storage/engine/inspection/etcd-source.ts";
 import { startLoneEtcd } from "../support/lone-etcd.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";

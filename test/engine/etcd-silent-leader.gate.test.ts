@@ -1,7 +1,7 @@
 import type { ServerReport } from "hawser/server";
 import { expect, test } from "vitest";
+import { type EngineTimes, TimedEngine } from "../../runtime/operations/monitoring/timed-engine.ts";
 import { GatewayAccess } from "../../runtime/server/member/gateway-listener.ts";
-import { type EngineTimes, TimedEngine } from "../../runtime/server/monitoring/timed-engine.ts";
 import type { CheckedServerOptions } from "../../runtime/server/options.ts";
 import { createMemoryTransport } from "../../runtime/transport/memory.ts";
 import { Notebook } from "../support/notebook.ts";

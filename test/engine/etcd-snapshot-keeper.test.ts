@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SnapshotKeeper } from "../../runtime/engine/etcd/core/snapshot-keeper.ts";
+import { SnapshotKeeper } from "../../runtime/storage/engine/etcd/core/snapshot-keeper.ts";
 import type { Untyped } from "../support/short-project.ts";
 
 test("the previous snapshot stays, even if the next one is written while etcd has yet to confirm it", () => {

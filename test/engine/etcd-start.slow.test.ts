@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type EtcdCluster, freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
-import { portOf } from "../../runtime/engine/etcd/client/addresses.ts";
-import { EtcdClient } from "../../runtime/engine/etcd/client/etcd-client.ts";
-import { type EtcdEngineOptions, etcdEngine } from "../../runtime/engine/etcd/index.ts";
-import { checkEtcdEngineOptions } from "../../runtime/engine/etcd/options.ts";
-import { type CheckedStore, checkStore } from "../../runtime/engine/etcd/store-check.ts";
 import { limits } from "../../runtime/limits.ts";
+import { portOf } from "../../runtime/storage/engine/etcd/client/addresses.ts";
+import { EtcdClient } from "../../runtime/storage/engine/etcd/client/etcd-client.ts";
+import { type EtcdEngineOptions, etcdEngine } from "../../runtime/storage/engine/etcd/index.ts";
+import { checkEtcdEngineOptions } from "../../runtime/storage/engine/etcd/options.ts";
+import { type CheckedStore, checkStore } from "../../runtime/storage/engine/etcd/store-check.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { administer, base64, describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
 import { committing, startMember } from "./etcd-members.ts";

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import type { RequestFailure } from "../../runtime/engine/etcd/client/etcd-api.ts";
-import type { EtcdStatus } from "../../runtime/engine/etcd/client/etcd-client.ts";
-import { EtcdRequestError } from "../../runtime/engine/etcd/client/etcd-failure.ts";
-import { HistoryCompaction } from "../../runtime/engine/etcd/snapshots/history-compaction.ts";
-import { StorageMonitor } from "../../runtime/engine/etcd/storage-monitor.ts";
 import { limits } from "../../runtime/limits.ts";
 import type { EngineReport } from "../../runtime/protocol/server/engine-report.ts";
+import type { RequestFailure } from "../../runtime/storage/engine/etcd/client/etcd-api.ts";
+import type { EtcdStatus } from "../../runtime/storage/engine/etcd/client/etcd-client.ts";
+import { EtcdRequestError } from "../../runtime/storage/engine/etcd/client/etcd-failure.ts";
+import { HistoryCompaction } from "../../runtime/storage/engine/etcd/snapshots/history-compaction.ts";
+import { StorageMonitor } from "../../runtime/storage/engine/etcd/storage-monitor.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

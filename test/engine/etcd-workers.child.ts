@@ -1,8 +1,8 @@
 import cluster from "node:cluster";
 import { once } from "node:events";
 import { join } from "node:path";
-import { SnapshotExchange } from "../../runtime/engine/etcd/snapshots/snapshot-exchange.ts";
-import { SnapshotFiles } from "../../runtime/engine/etcd/snapshots/snapshot-files.ts";
+import { SnapshotExchange } from "../../runtime/storage/engine/etcd/snapshots/snapshot-exchange.ts";
+import { SnapshotFiles } from "../../runtime/storage/engine/etcd/snapshots/snapshot-files.ts";
 
 // Two workers of node:cluster listen at one address for snapshots, one after the other. Prints the outcome of each.
 

@@ -49,4 +49,4 @@ export async function startFakeEtcd({ version, clusterId = 1, succeeded = [true]
 
 type Answer = (error: object | null, message?: object) => void;
 
-const definition = loadSync("runtime/engine/etcd/client/etcd.proto", { longs: Number, defaults: true });
+const definition = loadSync("runtime/storage/engine/etcd/client/etcd.proto", { longs: Number, defaults: true });

@@ -1,8 +1,8 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import { devNull } from "node:os";
 import { createInterface } from "node:readline";
-import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
-import { lmdbLimits } from "../../runtime/engine/lmdb/limits.ts";
+import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
+import { lmdbLimits } from "../../runtime/storage/engine/lmdb/limits.ts";
 import { Recorder } from "./recorder.ts";
 
 // Starts an engine on DIRECTORY and follows the commands on standard input. It first prints "leads TERM" or "refused

@@ -2,8 +2,8 @@ import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Database, open } from "lmdb";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
-import { encodeEntry, encodeMember, encodeSnapshot } from "../../runtime/engine/stored-records.ts";
+import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
+import { encodeEntry, encodeMember, encodeSnapshot } from "../../runtime/storage/engine/stored-records.ts";
 import { makeDirectory, startEngine } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 

@@ -6,7 +6,7 @@ import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { lockDirectory } from "../../runtime/engine/directory-lock.ts";
+import { lockDirectory } from "../../runtime/storage/engine/directory-lock.ts";
 
 /** Raises a flag and blocks, so the kernel takes connections that the process never accepts. */
 const blockedStarter = `

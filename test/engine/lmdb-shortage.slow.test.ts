@@ -1,7 +1,7 @@
 import { chmodSync, chownSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, type TestContext, test } from "vitest";
-import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
+import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { copyOf, makeDirectory, payloadsAfterKill, startEngine, writeAheadFilesOf } from "./data-directory.ts";
 import { Holder } from "./holder.ts";

@@ -2,8 +2,8 @@ import { copyFileSync, readdirSync, readFileSync, renameSync, rmSync, writeFileS
 import { basename, join } from "node:path";
 import { open } from "lmdb";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
-import { DirectoryDisk } from "../../runtime/engine/lmdb/write-ahead-disk.ts";
+import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
+import { DirectoryDisk } from "../../runtime/storage/engine/lmdb/write-ahead-disk.ts";
 import { useLimits } from "../support/use-limits.ts";
 import {
   copyOf,

@@ -1,7 +1,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
+import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
 import { Child } from "../support/child-process.ts";
 import { makeDirectory, payloadsOf, proposeAll, startEngine } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";

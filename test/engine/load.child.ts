@@ -1,6 +1,6 @@
 import { writeSync } from "node:fs";
-import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
-import { lmdbLimits } from "../../runtime/engine/lmdb/limits.ts";
+import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
+import { lmdbLimits } from "../../runtime/storage/engine/lmdb/limits.ts";
 import { Recorder } from "./recorder.ts";
 
 // Proposes without end, 16 at a time. Arguments: DIRECTORY NAME SNAPSHOTS HALT. It prints "leads" and "ack INDEX PAYLOAD".

@@ -1,6 +1,6 @@
 import cluster, { type Worker } from "node:cluster";
 import { once } from "node:events";
-import { lockDirectory } from "../../runtime/engine/directory-lock.ts";
+import { lockDirectory } from "../../runtime/storage/engine/directory-lock.ts";
 
 // Two workers ask for the lock of DIRECTORY in turn. Then the first is killed, and the second asks again. It prints each
 // outcome: "holds", or the error's code.

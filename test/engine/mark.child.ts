@@ -1,7 +1,7 @@
 import { openSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
 import { limits } from "../../runtime/limits.ts";
+import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
 import { Recorder } from "./recorder.ts";
 
 // Proposes "1 …", "2 …" and so on, three at a time, with a snapshot now and then. After each acceptance it writes a byte to

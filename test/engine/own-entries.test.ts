@@ -3,7 +3,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test, vi } from "vitest";
 import { LocalCluster } from "../../examples/own-engine/local-cluster.ts";
-import { hasData, openDirectorySource, readLog } from "../../runtime/engine/inspection/index.ts";
+import { hasData, openDirectorySource, readLog } from "../../runtime/storage/engine/inspection/index.ts";
 import { cleanup, open, serve } from "../support/admin-stage.ts";
 import { intercepted, skippingEmptyEntries } from "../support/altered-engine.ts";
 import { bytes, desk, text } from "../support/desk.ts";

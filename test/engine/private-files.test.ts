@@ -1,8 +1,8 @@
 import { chmodSync, chownSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { isFlag } from "../../runtime/engine/directory-lock.ts";
-import { SnapshotFiles } from "../../runtime/engine/etcd/snapshots/snapshot-files.ts";
+import { isFlag } from "../../runtime/storage/engine/directory-lock.ts";
+import { SnapshotFiles } from "../../runtime/storage/engine/etcd/snapshots/snapshot-files.ts";
 import { makeDirectory, payloadsOf, proposeAll, startEngine } from "./data-directory.ts";
 
 const modeOf = (path: string) => statSync(path).mode & 0o777;

@@ -1,5 +1,5 @@
-import type { Application, Entry, Leadership, SnapshotRef } from "../../runtime/engine/consensus.ts";
 import type { EngineReport } from "../../runtime/protocol/server/engine-report.ts";
+import type { Application, Entry, Leadership, SnapshotRef } from "../../runtime/storage/engine/consensus.ts";
 
 /** An application that records all events. Its state is the list of all payloads. */
 export class Recorder implements Application {

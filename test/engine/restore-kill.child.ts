@@ -2,7 +2,7 @@ import { createReadStream, existsSync, readdirSync } from "node:fs";
 import { type ConsensusEngine, restoreBackup } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { EtcdClient } from "../../runtime/engine/etcd/client/etcd-client.ts";
+import { EtcdClient } from "../../runtime/storage/engine/etcd/client/etcd-client.ts";
 
 // Restores a backup, and kills itself before the restore has proposed anything, or earlier: when its directory has a file
 // whose name ends with `trace`, or after its first write to etcd.

@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { ConsensusEngine } from "../../runtime/engine/consensus.ts";
-import { lmdbEngine } from "../../runtime/engine/lmdb/index.ts";
-import { memoryEngine } from "../../runtime/engine/memory.ts";
+import type { ConsensusEngine } from "../../runtime/storage/engine/consensus.ts";
+import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
+import { memoryEngine } from "../../runtime/storage/engine/memory.ts";
 import { makeDirectory } from "./data-directory.ts";
 import { bytes, Recorder } from "./recorder.ts";
 

@@ -1,7 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { projectTasks } from "../../cli/project/tasks.ts";
 import { canonicalJson } from "../../codegen/evolution/canonical-json.ts";
 import { compareSchemas, versionNumbers } from "../../codegen/evolution/compare-schemas.ts";
 import { evolutionRules } from "../../codegen/evolution/evolution-rules.ts";
@@ -9,6 +8,7 @@ import { lockBaseline, lockPathOf, lockText, parseLock, withVersion } from "../.
 import { DiagnosticSink } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { readSchemaSource } from "../../codegen/schema/schema-source.ts";
+import { projectTasks } from "../../scripts/tasks.ts";
 
 const root = join(import.meta.dirname, "../..");
 

@@ -3,7 +3,7 @@ import { connect } from "hawser/client";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { InterruptionPolicy } from "../../runtime/protocol/member/stuck-calls.ts";
-import { collectGarbage, heapLimitBytes, heapUsedBytes } from "../../runtime/shell/heap-gauge.ts";
+import { collectGarbage, heapLimitBytes, heapUsedBytes } from "../../runtime/shared/shell/heap-gauge.ts";
 import { built, Probe, type Untyped } from "./probe.ts";
 
 // The watchdog does not interrupt the queries of a busy handler, so only the count of rows protects them.

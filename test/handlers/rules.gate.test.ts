@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { limits } from "hawser/server";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { placeOf } from "../../runtime/telemetry/error-location.ts";
+import { placeOf } from "../../runtime/shared/telemetry/error-location.ts";
 import { until } from "../support/until.ts";
 import { type Host, ITEMS, inKit, type Kind, kinds, onServer } from "./hosts.ts";
 import { Probe, type ProbeContext } from "./probe.ts";

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Certificates as ServerCertificates } from "../../runtime/run/certificates.ts";
 import { Settings } from "../../runtime/run/settings.ts";
-import { parseTlsPair } from "../../runtime/security/tls-pair.ts";
+import { parseTlsPair } from "../../runtime/security/keys/tls-pair.ts";
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { writeSecret } from "../support/secret-file.ts";
 import { startBank } from "./stage.ts";

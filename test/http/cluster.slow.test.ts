@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
-import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { writeKeyFiles } from "../../runtime/security/keys/key-file-writing.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { newDirectory } from "../support/directories.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { describeWithEtcd, startEtcd } from "../support/real-etcd.ts";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { HttpListener } from "../../runtime/http/connections/listener.ts";
+import { HttpListener } from "../../runtime/service/http/connections/listener.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { post, startBank, watch } from "./stage.ts";
 

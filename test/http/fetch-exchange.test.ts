@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
-import { exchangeByFetch } from "../../runtime/http/connections/fetch-exchange.ts";
-import { type Incoming, type Outlet, pieceBytes, type Reply } from "../../runtime/http/exchange.ts";
+import { exchangeByFetch } from "../../runtime/service/http/connections/fetch-exchange.ts";
+import { type Incoming, type Outlet, pieceBytes, type Reply } from "../../runtime/service/http/exchange.ts";
 
 /** Answers a request with this body, and shows what the exchange reports. Nothing is sent anywhere. */
 async function exchange(body: Reply["body"], init: RequestInit = {}) {

@@ -1,7 +1,7 @@
 import { prometheus } from "hawser/prometheus";
 import type { ServerOptions } from "hawser/server";
 import { expect, test } from "vitest";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { withBatchedMigrations } from "../../verify/shared/batched-migrations.ts";
 import { club, clubApi } from "../support/migrating-club.ts";
 import { buildOffice, office } from "../support/office.ts";

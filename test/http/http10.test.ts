@@ -3,7 +3,7 @@ import type { RequestListener, ServerResponse } from "node:http";
 import { connect, type Socket } from "node:net";
 import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
-import { HttpListener } from "../../runtime/http/connections/listener.ts";
+import { HttpListener } from "../../runtime/service/http/connections/listener.ts";
 import { until } from "../support/until.ts";
 import { startBank } from "./stage.ts";
 

@@ -2,7 +2,7 @@ import { startAdminEndpoint } from "hawser/admin";
 import { connect } from "hawser/client";
 import type { StateMachine } from "hawser/server";
 import { expect, test } from "vitest";
-import { Probes } from "../../runtime/admin/probes.ts";
+import { Probes } from "../../runtime/operations/admin/probes.ts";
 import { operator, operatorToken } from "../support/operator-stage.ts";
 import { describeWithEtcd } from "../support/real-etcd.ts";
 import { deposit, type Name, startBanks } from "./banks.ts";

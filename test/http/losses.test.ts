@@ -1,11 +1,11 @@
 /** The checks that find out whether a value survives another version, another order or other code. */
 import { expect, test } from "vitest";
-import { FrameVersions } from "../../runtime/http/messages/frame-versions.ts";
-import { isLossless } from "../../runtime/service/messages/service-messages.ts";
-import { withSortedMaps } from "../../runtime/service/messages/sorted-maps.ts";
-import { StoredCatalog } from "../../runtime/service/system/stored-catalog.ts";
-import type { ServiceCatalog } from "../../runtime/service/upgrades/layouts.ts";
-import { firstLost } from "../../runtime/service/upgrades/lost-fields.ts";
+import { FrameVersions } from "../../runtime/service/http/messages/frame-versions.ts";
+import { isLossless } from "../../runtime/service/machine/messages/service-messages.ts";
+import { withSortedMaps } from "../../runtime/service/machine/messages/sorted-maps.ts";
+import { StoredCatalog } from "../../runtime/service/machine/system/stored-catalog.ts";
+import type { ServiceCatalog } from "../../runtime/service/machine/upgrades/layouts.ts";
+import { firstLost } from "../../runtime/service/machine/upgrades/lost-fields.ts";
 import { definition } from "./generated/service.ts";
 
 const frame = Uint8Array.of(1);

@@ -5,7 +5,7 @@ import { openTelemetry } from "hawser/opentelemetry";
 import { prometheus } from "hawser/prometheus";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, test, vi } from "vitest";
-import { parseTraceparent } from "../../runtime/http/requests/traceparent.ts";
+import { parseTraceparent } from "../../runtime/service/http/requests/traceparent.ts";
 import { as, post, startBank, user } from "./stage.ts";
 
 const [traceId, spanId] = ["ab".repeat(16), "cd".repeat(8)];

@@ -2,7 +2,7 @@ import type { ApiDefinition } from "hawser/http";
 import type { ConsensusEngine, MemberNotes, ServerOptions } from "hawser/server";
 import { onTestFinished } from "vitest";
 import { freePorts } from "../../examples/cluster/etcd-process.ts";
-import { type Deferred, deferred } from "../../runtime/shell/deferred.ts";
+import { type Deferred, deferred } from "../../runtime/shared/shell/deferred.ts";
 import { buildOffice, office } from "../support/office.ts";
 import { SharedLog } from "../support/shared-log.ts";
 import { type Answer, post, type Stage, startBank } from "./stage.ts";

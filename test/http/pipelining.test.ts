@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { HttpListener } from "../../runtime/http/connections/listener.ts";
-import { limits } from "../../runtime/http/limits.ts";
+import { HttpListener } from "../../runtime/service/http/connections/listener.ts";
+import { limits } from "../../runtime/service/http/limits.ts";
 import { until } from "../support/until.ts";
 import { startBank } from "./stage.ts";
 

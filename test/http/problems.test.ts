@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { LateCommands } from "../../runtime/http/calls/late-commands.ts";
-import { answerQuery } from "../../runtime/http/calls/queries.ts";
-import { problemOf } from "../../runtime/http/problem.ts";
-import { formatOfBody } from "../../runtime/http/requests/headers.ts";
 import { RequestError, SessionError } from "../../runtime/protocol/shared/errors.ts";
+import { LateCommands } from "../../runtime/service/http/calls/late-commands.ts";
+import { answerQuery } from "../../runtime/service/http/calls/queries.ts";
+import { problemOf } from "../../runtime/service/http/problem.ts";
+import { formatOfBody } from "../../runtime/service/http/requests/headers.ts";
 
 const failed = (code: RequestError["code"], message = "") => new RequestError(code, "not-applied", message);
 

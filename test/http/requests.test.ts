@@ -2,9 +2,9 @@ import * as fc from "fast-check";
 import { connect } from "hawser/client";
 import type { StateMachine } from "hawser/server";
 import { describe, expect, test } from "vitest";
-import { fieldsOfUrl } from "../../runtime/http/messages/url-fields.ts";
 import { MIGRATOR } from "../../runtime/protocol/replicated/migrator.ts";
-import { withSortedMaps } from "../../runtime/service/messages/sorted-maps.ts";
+import { fieldsOfUrl } from "../../runtime/service/http/messages/url-fields.ts";
+import { withSortedMaps } from "../../runtime/service/machine/messages/sorted-maps.ts";
 import { inlineService } from "./inline-service.ts";
 import { post, startBank, watch } from "./stage.ts";
 

@@ -1,6 +1,6 @@
 import { httpApi } from "hawser/http";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { Reservations } from "../../runtime/http/jobs/reservations.ts";
+import { Reservations } from "../../runtime/service/http/jobs/reservations.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { bank } from "./bank.ts";

@@ -1,7 +1,7 @@
 import { connect } from "hawser/client";
 import { service } from "hawser/service";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { office, SENT } from "../support/office.ts";
 import { until } from "../support/until.ts";
 import { built, type Member, pendingAt, startOffices } from "./offices.ts";

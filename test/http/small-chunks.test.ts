@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage } from "node:http";
 import { duplexPair } from "node:stream";
 import { expect, test } from "vitest";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { until } from "../support/until.ts";
 import { as, startBank, user } from "./stage.ts";
 

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Stream } from "../../runtime/client/stream.ts";
-import { replyWithEvents } from "../../runtime/http/calls/watch-events.ts";
-import { limits } from "../../runtime/http/limits.ts";
-import { noLeader, problemOf } from "../../runtime/http/problem.ts";
-import { RequestLifetime } from "../../runtime/http/requests/request-lifetime.ts";
+import { replyWithEvents } from "../../runtime/service/http/calls/watch-events.ts";
+import { limits } from "../../runtime/service/http/limits.ts";
+import { noLeader, problemOf } from "../../runtime/service/http/problem.ts";
+import { RequestLifetime } from "../../runtime/service/http/requests/request-lifetime.ts";
 
 test("a stream's time without answers counts from the first notice, and begins anew after each answer", async () => {
   vi.useFakeTimers();

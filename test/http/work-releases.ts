@@ -4,7 +4,7 @@ import type { ApiDefinition } from "hawser/http";
 import { generate } from "../../codegen/generate.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import type { Message } from "../../runtime/service/definition.ts";
+import type { Message } from "../../runtime/service/machine/definition.ts";
 
 export type AnyMessage = Message & Readonly<Record<string, unknown>>;
 

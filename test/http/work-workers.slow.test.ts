@@ -6,7 +6,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { service } from "hawser/service";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { JobPolls } from "../../runtime/http/jobs/job-polls.ts";
+import { JobPolls } from "../../runtime/service/http/jobs/job-polls.ts";
 import { newDirectory } from "../support/directories.ts";
 import { until } from "../support/until.ts";
 import { outcomes, post, workIdOf } from "./stage.ts";

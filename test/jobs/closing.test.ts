@@ -3,7 +3,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { expect, onTestFinished, test } from "vitest";
 import { encodeClientMessage } from "../../generated/protocol/codec.ts";
 import { newestVersion } from "../../generated/protocol/versions.ts";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { resolveTransport } from "../../runtime/transport/named.ts";
 import type { ClientConnection, Transport } from "../../runtime/transport/transport.ts";
 import { mail, runner } from "../support/club.ts";

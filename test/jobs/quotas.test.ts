@@ -1,6 +1,6 @@
 /** One job type cannot take the capacity of all: by waiting jobs, by failed ones, or by its ordered queues. */
 import { expect, test } from "vitest";
-import { Database } from "../../runtime/service/tables/database.ts";
+import { Database } from "../../runtime/service/machine/tables/database.ts";
 import { begin, build, type Club, type Context, count, mail, schemaOf } from "../support/club.ts";
 import { built, sms, withJobs, withSms } from "./post-office.ts";
 

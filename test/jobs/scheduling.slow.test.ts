@@ -1,7 +1,7 @@
 import { connect } from "hawser/client";
 import { testService } from "hawser/testing";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import type { AnyMessage } from "../support/build-service.ts";
 import { begin, clubOf, mail, runner } from "../support/club.ts";
 import { positionOf, testId } from "../support/ids.ts";

@@ -3,7 +3,7 @@ import { startAdminEndpoint } from "hawser/admin";
 import { restoreBackup } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
+import { problemsOf } from "../../runtime/operations/monitoring/problems.ts";
 import { type Context, count, mail } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
 import { positionOf } from "../support/ids.ts";

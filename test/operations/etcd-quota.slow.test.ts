@@ -5,7 +5,7 @@ import { connect } from "hawser/client";
 import { limits, type ServerReport, startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { HistoryCompaction } from "../../runtime/engine/etcd/snapshots/history-compaction.ts";
+import { HistoryCompaction } from "../../runtime/storage/engine/etcd/snapshots/history-compaction.ts";
 import { describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
 import { root } from "../support/run-program.ts";
 

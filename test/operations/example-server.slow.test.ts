@@ -8,9 +8,9 @@ import { afterAll, afterEach, describe, expect, test } from "vitest";
 import { freePorts, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { KeyValueClient } from "../../examples/key-value/key-value-client.ts";
 import { OwnedProcess } from "../../examples/owned-process.ts";
-import { publicCertificate } from "../../runtime/security/certificate.ts";
-import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { publicCertificate } from "../../runtime/security/keys/certificate.ts";
+import { writeKeyFiles } from "../../runtime/security/keys/key-file-writing.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { eventually } from "../support/until.ts";
 

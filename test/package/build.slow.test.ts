@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { digestsOf } from "../../cli/project/build-record.ts";
+import { digestsOf } from "../../scripts/build-record.ts";
 import { copyWorkingTree } from "../support/copy-clone.ts";
 
 const clone = mkdtempSync(join(tmpdir(), "hawser-build-"));

@@ -74,7 +74,7 @@ test.each(fromGit.trim().split("\n"))(
     const probe = mkdtempSync(join(folder, "probe-"));
     const answers = `${probe}.answers`;
     const contents = `import { appendFileSync } from "node:fs";
-    import { isForPackage } from "./cli/project/is-for-package.ts";
+    import { isForPackage } from "./scripts/is-for-package.ts";
     appendFileSync(${JSON.stringify(answers)}, isForPackage(process.env) + "\\n");`;
     buildSync({
       stdin: { contents, resolveDir: root },

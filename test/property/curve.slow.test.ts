@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { generateKeyPair, keyBytes } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair, keyBytes } from "../../runtime/security/keys/key-pair.ts";
 import { boxKey, newTransientKeys } from "../../runtime/transport/zmtp/curve/boxes.ts";
 import { CurveClient } from "../../runtime/transport/zmtp/curve/client-mechanism.ts";
 import { CookieJar } from "../../runtime/transport/zmtp/curve/cookie-jar.ts";

@@ -1,7 +1,7 @@
 import { isIP } from "node:net";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseForwardedAddress } from "../../runtime/access/visitor.ts";
+import { parseForwardedAddress } from "../../runtime/security/access/visitor.ts";
 
 const port = fc.integer({ min: 1, max: 65_535 });
 

@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { beginningOf, commandItemOf, itemsOf, reportItemOf } from "../../runtime/http/calls/batch-bodies.ts";
-import { outcomeOf, replyWithOutcomes } from "../../runtime/http/calls/batch-replies.ts";
-import { Problem } from "../../runtime/http/problem.ts";
+import { beginningOf, commandItemOf, itemsOf, reportItemOf } from "../../runtime/service/http/calls/batch-bodies.ts";
+import { outcomeOf, replyWithOutcomes } from "../../runtime/service/http/calls/batch-replies.ts";
+import { Problem } from "../../runtime/service/http/problem.ts";
 
 const bodyOf = (json: unknown) => ({ format: "json", bytes: Buffer.from(JSON.stringify(json)) }) as const;
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");

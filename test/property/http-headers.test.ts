@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { Problem } from "../../runtime/http/problem.ts";
-import { formatOfAnswer, idempotencyKeyOf } from "../../runtime/http/requests/headers.ts";
-import { parametersOf } from "../../runtime/http/requests/routes.ts";
-import { requestPath } from "../../runtime/network/request-path.ts";
+import { Problem } from "../../runtime/service/http/problem.ts";
+import { formatOfAnswer, idempotencyKeyOf } from "../../runtime/service/http/requests/headers.ts";
+import { parametersOf } from "../../runtime/service/http/requests/routes.ts";
+import { requestPath } from "../../runtime/transport/network/request-path.ts";
 
 test("any key of printable ASCII comes back from its quoted form", async () => {
   await fc.assert(

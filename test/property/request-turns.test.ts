@@ -2,7 +2,7 @@ import { duplexPair } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { createHttpServer } from "../../runtime/network/http-server.ts";
+import { createHttpServer } from "../../runtime/transport/network/http-server.ts";
 
 /** Bodies are made of what also ends a head. */
 const text = fc.string({ unit: fc.constantFrom("\r", "\n", "\r\n", "\r\n\r\n", "0", "a"), minLength: 1, maxLength: 6 });

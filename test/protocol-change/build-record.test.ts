@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
-import { applyChanges } from "../../cli/project/apply-changes.ts";
-import { BuildRecord, digestsOf } from "../../cli/project/build-record.ts";
+import { applyChanges } from "../../scripts/apply-changes.ts";
+import { BuildRecord, digestsOf } from "../../scripts/build-record.ts";
 
 let folder: string;
 const at = (path: string) => join(folder, path);

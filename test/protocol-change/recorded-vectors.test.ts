@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
-import { BuildRecord } from "../../cli/project/build-record.ts";
-import { RecordedVectors } from "../../cli/project/recorded-vectors.ts";
 import { generate } from "../../codegen/generate.ts";
 import { writeOutput } from "../../codegen/output.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { BuildRecord } from "../../scripts/build-record.ts";
+import { RecordedVectors } from "../../scripts/recorded-vectors.ts";
 
 const frozen = `protocol: small
 doc: A protocol.

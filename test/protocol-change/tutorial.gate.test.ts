@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { digestsOf } from "../../cli/project/build-record.ts";
-import { projectTasks } from "../../cli/project/tasks.ts";
 import { newestVersion } from "../../generated/protocol/versions.ts";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
+import { digestsOf } from "../../scripts/build-record.ts";
+import { projectTasks } from "../../scripts/tasks.ts";
 import { copyWorkingTree } from "../support/copy-clone.ts";
 import { loaderFlags, sourceFlags } from "../support/node-flags.ts";
 import { typeErrorsOf } from "../support/type-errors.ts";
@@ -93,19 +93,19 @@ test("an error in the last schema keeps npm run codegen from writing the files o
   const before = digestsOf(outputs);
   edit("schema/page-cursor.yaml", (text) => text.replaceAll(/doc: "?(?=[A-Z])/g, "$&New. "));
   const undo = edit(projectTasks.at(-1)!.schema, (text) => `${text}\nunknownKey: 1\n`);
-  expect(node("cli/project/generate.ts")).toEqual({ status: 1, printed: expect.stringContaining("unknownKey") });
+  expect(node("scripts/generate.ts")).toEqual({ status: 1, printed: expect.stringContaining("unknownKey") });
   expect(digestsOf(outputs)).toEqual(before);
 
   undo();
   rmSync(join(folder, "generated/backup/codec.ts"));
-  const { printed } = node("cli/project/generate.ts");
+  const { printed } = node("scripts/generate.ts");
   expect(printed).toContain("updated generated/page-cursor/");
   expect(printed).toContain("created generated/backup/codec.ts");
 });
 
 test("npm run codegen refuses a new field without since", () => {
   edit("schema/messages.yaml", (text) => text.replace(/appliedIndex: \{.*/, "appliedIndex: Timestamp?"));
-  expect(node("cli/project/generate.ts")).toEqual({ status: 1, printed: expect.stringContaining("C001") });
+  expect(node("scripts/generate.ts")).toEqual({ status: 1, printed: expect.stringContaining("C001") });
 });
 
 // These tests come last, because they leave other generated code behind.
@@ -115,7 +115,7 @@ test("a new reason with olderAs closes a session at a server that lacks it", () 
   edit("runtime/protocol/client/client-session.ts", (text) =>
     text.replace('reason: "ClientShutdown"', 'reason: "Restarting"'),
   );
-  const generated = node("cli/project/generate.ts");
+  const generated = node("scripts/generate.ts");
   expect(generated.status, generated.printed).toBe(0);
   expect(node("test/protocol-change/older-reason.child.ts")).toEqual({ status: 0, printed: "true 1\n" });
 });
@@ -128,7 +128,7 @@ test("messages whose new fields would make their batch too long are sent alone",
   const withEcho = "$& echo: new Uint8Array(20_000),";
   edit("runtime/protocol/client/pending-calls.ts", (text) => text.replace('{ type: "Query",', withEcho));
   edit("runtime/protocol/server/session-requests.ts", (text) => text.replace('type: "QueryResponse",', withEcho));
-  const generated = node("cli/project/generate.ts");
+  const generated = node("scripts/generate.ts");
   expect(generated.status, generated.printed).toBe(0);
   expect(node("test/protocol-change/long-fields.child.ts")).toEqual({ status: 0, printed: "200 answers\n" });
 });
@@ -141,7 +141,7 @@ test("a field that the peer's version lacks fails its message, and ends neither 
       .replace(/(\n {4}Query:\n(?:.+\n)+)/, `$1        ${field}\n`),
   );
   edit("runtime/protocol/client/pending-calls.ts", (text) => text.replace('{ type: "Query",', "$& hint: 7,"));
-  const generated = node("cli/project/generate.ts");
+  const generated = node("scripts/generate.ts");
   expect(generated.status, generated.printed).toBe(0);
   const { status, printed } = node("--no-warnings", "test/protocol-change/lacking.child.ts");
   expect(status, printed).toBe(0);

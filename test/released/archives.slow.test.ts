@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { planRestore, type RestorePlan, type Wanted } from "../../runtime/server/archive/history/restore-plan.ts";
-import type { Chain, LogFile } from "../../runtime/server/archive/names.ts";
-import { breaksIn } from "../../runtime/server/archive/old-formats/restore-entries.ts";
-import { readTree } from "../../runtime/server/archive/read-tree.ts";
-import { withIntactFiles } from "../../runtime/server/archive/restore-run.ts";
+import { planRestore, type RestorePlan, type Wanted } from "../../runtime/operations/archive/history/restore-plan.ts";
+import type { Chain, LogFile } from "../../runtime/operations/archive/names.ts";
+import { breaksIn } from "../../runtime/operations/archive/old-formats/restore-entries.ts";
+import { readTree } from "../../runtime/operations/archive/read-tree.ts";
+import { withIntactFiles } from "../../runtime/operations/archive/restore-run.ts";
 import { ArchiveModel } from "../support/archive-model.ts";
 import { tries } from "../support/effort.ts";
 import { describeWithReleasedSources, release020, release030, release040 } from "../support/released-code.ts";

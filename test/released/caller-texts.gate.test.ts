@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { refusedError } from "../../runtime/protocol/client/call-errors.ts";
 import { parseCallerContext } from "../../runtime/protocol/replicated/session.ts";
 import { callerText } from "../../runtime/protocol/shared/caller-context.ts";
-import { textOfClaims } from "../../runtime/service/service-guard.ts";
+import { textOfClaims } from "../../runtime/service/machine/service-guard.ts";
 
 /** Logs and clients keep these texts, so they never change. */
 test("a callerContext has the claims in Base64 for URLs, and then the owner", () => {

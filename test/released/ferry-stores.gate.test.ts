@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { openDirectorySource, readLog } from "../../runtime/engine/inspection/index.ts";
+import { openDirectorySource, readLog } from "../../runtime/storage/engine/inspection/index.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { ferryTests } from "./ferry-tests.ts";
 import { OWNER, openPier } from "./programs/ferry/ferry.ts";

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
-import { openEtcdSource } from "../../runtime/engine/inspection/etcd-source.ts";
+import { openEtcdSource } from "../../runtime/storage/engine/inspection/etcd-source.ts";
 import { freePort } from "../support/child-server.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { operator, operatorToken } from "../support/operator-stage.ts";

@@ -4,8 +4,8 @@ import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { open } from "lmdb";
 import { expect, test } from "vitest";
-import { decodeEntry, encodeEntry } from "../../runtime/engine/stored-records.ts";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
+import { decodeEntry, encodeEntry } from "../../runtime/storage/engine/stored-records.ts";
 import { unpack } from "./open-store.ts";
 import { Ledger } from "./programs/ledger.ts";
 

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, vi } from "vitest";
 import { decodeTablesMessage } from "../../generated/tables/codec.ts";
-import { openDirectorySource, readSnapshot } from "../../runtime/engine/inspection/index.ts";
+import { openDirectorySource, readSnapshot } from "../../runtime/storage/engine/inspection/index.ts";
 import { runHawser } from "../support/run-hawser.ts";
 import { contentOf, unpack } from "./open-store.ts";
 

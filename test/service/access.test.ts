@@ -15,7 +15,7 @@ import {
 import { createMemoryTransport } from "hawser/transport/memory";
 import { createZmtpTransport, zmtp } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, test } from "vitest";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { ClientEnd } from "../support/ends.ts";
 import { until } from "../support/until.ts";
 import { zmtpFrame, zmtpGreeting, zmtpReady } from "../support/zmtp-bytes.ts";

@@ -1,7 +1,7 @@
 import type { ConnectOptions } from "hawser/client";
 import type { ServerOptions } from "hawser/server";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { Telemetry } from "../../runtime/telemetry/telemetry.ts";
+import type { Telemetry } from "../../runtime/shared/telemetry/telemetry.ts";
 import { Notebook } from "../support/notebook.ts";
 import { open, serve, submit } from "./scenarios/stage.ts";
 

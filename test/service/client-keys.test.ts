@@ -6,8 +6,8 @@ import { ClientKeys, type KeyPair, readPublicKeys } from "hawser/keys";
 import { type Server, type ServerReport, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { afterEach, expect, test } from "vitest";
-import { writeKeyFiles } from "../../runtime/security/key-file-writing.ts";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { writeKeyFiles } from "../../runtime/security/keys/key-file-writing.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { Happenings } from "../support/ends.ts";
 import { Notebook } from "../support/notebook.ts";
 

@@ -3,7 +3,7 @@ import { type Server, type ServerOptions, type ServerReport, startServer } from 
 import { memoryEngine } from "hawser/server/memory";
 import { createZmtpTransport, zmtp } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, test } from "vitest";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { Happenings } from "../support/ends.ts";
 import { Notebook } from "../support/notebook.ts";
 

@@ -6,9 +6,9 @@ import { type ServerOptions, type ServerReport, startServer } from "hawser/serve
 import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { LocalCluster } from "../../examples/own-engine/local-cluster.ts";
+import { readBackup } from "../../runtime/operations/backup/backup-file.ts";
+import { problemsOf } from "../../runtime/operations/monitoring/problems.ts";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
-import { readBackup } from "../../runtime/server/backup/backup-file.ts";
-import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
 import { open, type Served, serve } from "../support/admin-stage.ts";
 import { altered } from "../support/altered-engine.ts";
 import { freePort } from "../support/child-server.ts";

@@ -2,7 +2,7 @@ import { type Client, type ConnectOptions, connect } from "hawser/client";
 import { type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { afterEach, expect, test } from "vitest";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { Notebook } from "../support/notebook.ts";
 import { describeWithLibzmq } from "../support/real-libzmq.ts";
 import { until } from "../support/until.ts";

@@ -19,7 +19,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { createZmtpTransport } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { deliverReports } from "../../runtime/server/member/report-delivery.ts";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { freePort } from "../support/child-server.ts";
 import { Notebook } from "../support/notebook.ts";
 import { slowed } from "../support/slowed-engine.ts";

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { storedDefinition } from "../../cli/state/stored-definition.ts";
 import { StoredInspection } from "../../cli/state/stored-inspection.ts";
-import { linesOf, stateList } from "../../runtime/admin/state-lists.ts";
-import type { ServiceDefinition } from "../../runtime/service/definition.ts";
-import { ServiceInspection } from "../../runtime/service/inspection/service-inspection.ts";
-import { ServiceMessages } from "../../runtime/service/messages/service-messages.ts";
-import { Database } from "../../runtime/service/tables/database.ts";
-import { textOf } from "../../runtime/service/tables/row-text.ts";
+import { linesOf, stateList } from "../../runtime/operations/admin/state-lists.ts";
+import type { ServiceDefinition } from "../../runtime/service/machine/definition.ts";
+import { ServiceInspection } from "../../runtime/service/machine/inspection/service-inspection.ts";
+import { ServiceMessages } from "../../runtime/service/machine/messages/service-messages.ts";
+import { Database } from "../../runtime/service/machine/tables/database.ts";
+import { textOf } from "../../runtime/service/machine/tables/row-text.ts";
 import type { Untyped } from "../support/short-project.ts";
 import { shopBuild, shopHandlers } from "./shop.ts";
 

@@ -2,13 +2,13 @@
 import { expect, test } from "vitest";
 import { type Carried, carrySnapshot } from "../../cli/dev/carry-snapshot.ts";
 import { encodeSnapshotMessage } from "../../generated/log/codec.ts";
-import { readSnapshotChunk } from "../../runtime/engine/log-reading.ts";
+import { backupFrames } from "../../runtime/operations/backup/backup-file.ts";
 import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
-import { backupFrames } from "../../runtime/server/backup/backup-file.ts";
 import { snapshotChunks, viewOf } from "../../runtime/server/snapshots/snapshot.ts";
-import { replayed } from "../../runtime/testing/replay.ts";
-import { beginTest } from "../../runtime/testing/test-machine.ts";
+import { replayed } from "../../runtime/service/testing/replay.ts";
+import { beginTest } from "../../runtime/service/testing/test-machine.ts";
+import { readSnapshotChunk } from "../../runtime/storage/engine/log-reading.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 import { splitName, toCents } from "./shop.ts";
 

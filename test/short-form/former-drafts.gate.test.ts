@@ -2,7 +2,7 @@
 import { type Server, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { expect, test } from "vitest";
-import { catalogWithKeys } from "../../runtime/service/old-formats/stored-keys.ts";
+import { catalogWithKeys } from "../../runtime/service/machine/old-formats/stored-keys.ts";
 import { newDirectory } from "../support/directories.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";
 

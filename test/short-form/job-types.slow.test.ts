@@ -1,7 +1,7 @@
 /** Job types that a release renames or removes while their jobs are unfinished. */
 import { testService } from "hawser/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
+import { problemsOf } from "../../runtime/operations/monitoring/problems.ts";
 import { Deployment } from "../support/deployment.ts";
 import { post } from "../support/post.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";

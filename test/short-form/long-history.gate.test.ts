@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { modelOfVersion, openApiOfVersion } from "../../codegen/openapi/versions.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { OpenApiDocuments } from "../../runtime/http/messages/openapi-documents.ts";
+import { OpenApiDocuments } from "../../runtime/service/http/messages/openapi-documents.ts";
 import { longHistory } from "../support/long-history.ts";
 import type { Untyped } from "../support/short-project.ts";
 

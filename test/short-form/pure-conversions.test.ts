@@ -1,7 +1,7 @@
 /** The rules for conversions in a log before format 6. */
 import { expect, test, vi } from "vitest";
-import { callAsPure } from "../../runtime/service/old-formats/pure-conversions.ts";
-import { withoutRandomness } from "../../runtime/testing/randomness-traps.ts";
+import { callAsPure } from "../../runtime/service/machine/old-formats/pure-conversions.ts";
+import { withoutRandomness } from "../../runtime/service/testing/randomness-traps.ts";
 
 const DUE = Date.UTC(2030, 0, 2);
 const convert = (up: (value: { due: string; tags: string[] }) => unknown) =>

@@ -3,8 +3,13 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { compareRecords } from "../../runtime/release/compare-records.ts";
-import { type RecordedLayout, type ReleaseRecord, readRecords, storedRecords } from "../../runtime/release/record.ts";
+import { compareRecords } from "../../runtime/shared/release/compare-records.ts";
+import {
+  type RecordedLayout,
+  type ReleaseRecord,
+  readRecords,
+  storedRecords,
+} from "../../runtime/shared/release/record.ts";
 import { Project } from "../support/short-project.ts";
 
 const meaning = fc.record(

@@ -1,8 +1,8 @@
 /** A store's history against that of other code. Neither has records, as with hawser 0.4.0. */
 
 import { expect, test } from "vitest";
-import { historyIn } from "../../runtime/release/history.ts";
-import { StoredHistory } from "../../runtime/service/short-form/stored-history.ts";
+import { StoredHistory } from "../../runtime/service/machine/short-form/stored-history.ts";
+import { historyIn } from "../../runtime/shared/release/history.ts";
 
 const frozen = { status: "frozen" };
 const tables = { users: { tag: 1 }, orders: { tag: 2 } };

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { decodeTablesMessage } from "../../generated/tables/codec.ts";
-import { catalogChunk, StoredCatalog } from "../../runtime/service/system/stored-catalog.ts";
+import { catalogChunk, StoredCatalog } from "../../runtime/service/machine/system/stored-catalog.ts";
 import { Project } from "../support/short-project.ts";
 
 const payroll = `service: payroll

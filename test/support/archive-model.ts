@@ -2,17 +2,17 @@
 
 import type { Cause } from "../../generated/chain-origin/messages.ts";
 import { encodeLogMessage } from "../../generated/log/codec.ts";
-import { readLogEntry } from "../../runtime/engine/log-reading.ts";
+import { Archive } from "../../runtime/operations/archive/archive.ts";
+import { objectionTo } from "../../runtime/operations/archive/history/ownership.ts";
+import type { RestorePlan } from "../../runtime/operations/archive/history/restore-plan.ts";
+import { expiredChains, unneeded } from "../../runtime/operations/archive/history/retention.ts";
+import { type Chain, chainOf, logPath, partPath, snapshotPath } from "../../runtime/operations/archive/names.ts";
+import { type Opening, openingOf } from "../../runtime/operations/archive/opening.ts";
+import { refusalOf } from "../../runtime/operations/archive/owner-refusals.ts";
+import type { Place } from "../../runtime/operations/archive/place.ts";
+import { readView } from "../../runtime/operations/archive/read-tree.ts";
 import { EPOCHS_MAX } from "../../runtime/protocol/shared/history.ts";
-import { Archive } from "../../runtime/server/archive/archive.ts";
-import { objectionTo } from "../../runtime/server/archive/history/ownership.ts";
-import type { RestorePlan } from "../../runtime/server/archive/history/restore-plan.ts";
-import { expiredChains, unneeded } from "../../runtime/server/archive/history/retention.ts";
-import { type Chain, chainOf, logPath, partPath, snapshotPath } from "../../runtime/server/archive/names.ts";
-import { type Opening, openingOf } from "../../runtime/server/archive/opening.ts";
-import { refusalOf } from "../../runtime/server/archive/owner-refusals.ts";
-import type { Place } from "../../runtime/server/archive/place.ts";
-import { readView } from "../../runtime/server/archive/read-tree.ts";
+import { readLogEntry } from "../../runtime/storage/engine/log-reading.ts";
 
 export interface Entry {
   readonly index: number;

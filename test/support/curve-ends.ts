@@ -1,5 +1,5 @@
-import type { KeyPair } from "../../runtime/security/index.ts";
-import { generateKeyPair, keyBytes } from "../../runtime/security/key-pair.ts";
+import type { KeyPair } from "../../runtime/security/keys/index.ts";
+import { generateKeyPair, keyBytes } from "../../runtime/security/keys/key-pair.ts";
 import { CurveClient } from "../../runtime/transport/zmtp/curve/client-mechanism.ts";
 import { CookieJar } from "../../runtime/transport/zmtp/curve/cookie-jar.ts";
 import { CurveServer, type CurveServerKeys } from "../../runtime/transport/zmtp/curve/server-mechanism.ts";

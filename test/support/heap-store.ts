@@ -1,9 +1,9 @@
-import { FaultLatch } from "../../runtime/state/fault-latch.ts";
-import { type HeapTree, newHeapTree } from "../../runtime/state/heap-tree.ts";
-import { heapLayer } from "../../runtime/state/layers/layer.ts";
-import type { Cursor, OrderedStore } from "../../runtime/state/ordered-store.ts";
-import type { StoreOptions } from "../../runtime/state/state-store.ts";
-import type { Key, Span } from "../../runtime/state/tree.ts";
+import { FaultLatch } from "../../runtime/storage/state/fault-latch.ts";
+import { type HeapTree, newHeapTree } from "../../runtime/storage/state/heap-tree.ts";
+import { heapLayer } from "../../runtime/storage/state/layers/layer.ts";
+import type { Cursor, OrderedStore } from "../../runtime/storage/state/ordered-store.ts";
+import type { StoreOptions } from "../../runtime/storage/state/state-store.ts";
+import type { Key, Span } from "../../runtime/storage/state/tree.ts";
 
 /** An `OrderedStore` in the heap, for tests of decisions on any version of Node. A pin also serves as a checkpoint. */
 export class HeapStore implements OrderedStore {

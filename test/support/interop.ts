@@ -1,5 +1,5 @@
-import type { CurveOptions } from "../../runtime/security/curve-options.ts";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import type { CurveOptions } from "../../runtime/security/keys/curve-options.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import type { Transport } from "../../runtime/transport/transport.ts";
 import { createZeromqTransport } from "../../runtime/transport/zeromq/index.ts";
 import { createZmtpTransport } from "../../runtime/transport/zmtp/index.ts";

@@ -1,6 +1,6 @@
 import { onTestFinished, vi } from "vitest";
-import { ServiceMigrator } from "../../runtime/service/upgrades/service-migrator.ts";
-import { TestLog } from "../../runtime/testing/test-log.ts";
+import { ServiceMigrator } from "../../runtime/service/machine/upgrades/service-migrator.ts";
+import { TestLog } from "../../runtime/service/testing/test-log.ts";
 
 /**
  * Keeps each server of this test from upgrading at its start, and lets it activate older versions as `--roll-back` does. The test

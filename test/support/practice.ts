@@ -3,7 +3,7 @@ import { type AddressInfo, createServer, type Socket, type Server as TcpServer }
 import { type ConsensusEngine, type Server, type ServerOptions, startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import { type Examination, type ExaminationOptions, examine } from "../../cli/doctor/index.ts";
-import type { Leadership } from "../../runtime/engine/consensus.ts";
+import type { Leadership } from "../../runtime/storage/engine/consensus.ts";
 import type { Listener } from "../../runtime/transport/transport.ts";
 import { zmtp } from "../../runtime/transport/zmtp/index.ts";
 import { Notebook } from "./notebook.ts";

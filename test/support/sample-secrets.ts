@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { encodeZ85 } from "../../runtime/security/z85.ts";
+import { encodeZ85 } from "../../runtime/security/keys/z85.ts";
 
 /**
  * 32 bytes that look random and are the same in every run. Errors recognise a misplaced secret by its look, which

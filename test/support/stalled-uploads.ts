@@ -1,6 +1,6 @@
 import { onTestFinished, vi } from "vitest";
-import { Archive } from "../../runtime/server/archive/archive.ts";
-import { deferred } from "../../runtime/shell/deferred.ts";
+import { Archive } from "../../runtime/operations/archive/archive.ts";
+import { deferred } from "../../runtime/shared/shell/deferred.ts";
 
 /** Makes the uploads of snapshots hang, as on a slow link, while entries pass. The result lets them fail, and later ones succeed. */
 export function stallSnapshotUploads(): () => void {

@@ -1,6 +1,6 @@
 import { onTestFinished } from "vitest";
-import type { MemberFacts } from "../../runtime/server/watchdog/thread-messages.ts";
-import { watchdogThread } from "../../runtime/server/watchdog/watchdog-thread.ts";
+import type { MemberFacts } from "../../runtime/operations/watchdog/thread-messages.ts";
+import { watchdogThread } from "../../runtime/operations/watchdog/watchdog-thread.ts";
 
 /** Tells the watchdog's thread of a member that has no server, for this test. Returns its number. */
 export function newWatchedMember(given: Partial<MemberFacts> = {}): number {

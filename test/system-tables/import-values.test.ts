@@ -15,8 +15,8 @@ import { lowerSchema } from "../../codegen/model/lower.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import { storedSchemaText } from "../../codegen/schema/stored-schema.ts";
-import { isoTimeOf } from "../../runtime/service/inspection/iso-times.ts";
-import { withIsoTimes } from "../../runtime/service/inspection/row-shapes.ts";
+import { isoTimeOf } from "../../runtime/service/machine/inspection/iso-times.ts";
+import { withIsoTimes } from "../../runtime/service/machine/inspection/row-shapes.ts";
 import { fullRow, ISO, MS, schemas } from "../support/type-cases.ts";
 
 function reported(text: string) {

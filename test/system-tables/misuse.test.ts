@@ -4,10 +4,10 @@ import { jobState, service } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
-import { stateJsonOf } from "../../runtime/service/inspection/state-json.ts";
-import { ServiceMessages } from "../../runtime/service/messages/service-messages.ts";
-import { timerNamed } from "../../runtime/service/transactions/timer-names.ts";
-import { beginTest } from "../../runtime/testing/test-machine.ts";
+import { stateJsonOf } from "../../runtime/service/machine/inspection/state-json.ts";
+import { ServiceMessages } from "../../runtime/service/machine/messages/service-messages.ts";
+import { timerNamed } from "../../runtime/service/machine/transactions/timer-names.ts";
+import { beginTest } from "../../runtime/service/testing/test-machine.ts";
 import { begin, build, type Context, clubOf, count, mail, type Own, START, schemaOf } from "../support/club.ts";
 import { beginUpgrade } from "../support/older-versions.ts";
 

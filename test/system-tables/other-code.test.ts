@@ -4,10 +4,10 @@ import { encodeTablesMessage } from "../../generated/tables/codec.ts";
 import { UnavailableError } from "../../runtime/protocol/member/engine-errors.ts";
 import { type Migrator, migratorOf, REWRITE_TIMER } from "../../runtime/protocol/replicated/migrator.ts";
 import type { SystemPort } from "../../runtime/protocol/replicated/system-port.ts";
-import { stateJsonOf } from "../../runtime/service/inspection/state-json.ts";
-import type { ServiceCatalog } from "../../runtime/service/upgrades/layouts.ts";
-import { beginTest } from "../../runtime/testing/test-machine.ts";
-import type { TestMember } from "../../runtime/testing/test-member.ts";
+import { stateJsonOf } from "../../runtime/service/machine/inspection/state-json.ts";
+import type { ServiceCatalog } from "../../runtime/service/machine/upgrades/layouts.ts";
+import { beginTest } from "../../runtime/service/testing/test-machine.ts";
+import type { TestMember } from "../../runtime/service/testing/test-member.ts";
 import { build, clubOf, count, schemaOf } from "../support/club.ts";
 
 const built = await build(schemaOf(2));

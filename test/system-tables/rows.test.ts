@@ -2,7 +2,7 @@ import { DuplicateError } from "hawser/service";
 import { describe, expect, test } from "vitest";
 import { migratorOf } from "../../runtime/protocol/replicated/migrator.ts";
 import type { AdminCommand, Inspection, RowOrder } from "../../runtime/protocol/replicated/system-port.ts";
-import { beginTest } from "../../runtime/testing/test-machine.ts";
+import { beginTest } from "../../runtime/service/testing/test-machine.ts";
 import { begin, build, clubOf, count, mail, type Own, REFUSE, schemaOf } from "../support/club.ts";
 
 const built = await build(schemaOf(1));

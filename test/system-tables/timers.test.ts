@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { nextOfCron } from "../../runtime/service/system/cron.ts";
-import { ownZones } from "../../runtime/shell/zone-rules.ts";
+import { nextOfCron } from "../../runtime/service/machine/system/cron.ts";
+import { ownZones } from "../../runtime/shared/shell/zone-rules.ts";
 import { begin, build, count, DAY_MS, mail, type Own, START, schemaOf } from "../support/club.ts";
 
 const built = await build(schemaOf(1));

@@ -5,7 +5,7 @@ import { restoreBackup, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { decodeCursorMessage } from "../../generated/page-cursor/codec.ts";
-import { CursorCipher } from "../../runtime/service/tables/cursor-cipher.ts";
+import { CursorCipher } from "../../runtime/service/machine/tables/cursor-cipher.ts";
 import { freePort } from "../support/child-server.ts";
 import { newDirectory } from "../support/directories.ts";
 import { type Build, Project, type Untyped } from "../support/short-project.ts";

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { limits, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
-import { problemsOf } from "../../runtime/server/monitoring/problems.ts";
+import { problemsOf } from "../../runtime/operations/monitoring/problems.ts";
 import { servingOlder } from "../../verify/shared/batched-migrations.ts";
 import { additions, heapService } from "./heap-service.ts";
 

@@ -4,8 +4,8 @@ import { layoutsOf } from "../../codegen/layouts/layouts.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { renderDiagnostics } from "../../codegen/schema/diagnostics.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
-import { compareRecords } from "../../runtime/release/compare-records.ts";
-import type { Layout } from "../../runtime/service/upgrades/layouts.ts";
+import type { Layout } from "../../runtime/service/machine/upgrades/layouts.ts";
+import { compareRecords } from "../../runtime/shared/release/compare-records.ts";
 import { tries } from "../support/effort.ts";
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,11 +1,11 @@
 import * as fc from "fast-check";
 import type { FamilyCodec, TableDefinition } from "hawser/service";
 import { expect, test } from "vitest";
-import { sortByText } from "../../runtime/service/indexes/radix-sort.ts";
-import { RowSums } from "../../runtime/service/tables/row-sums.ts";
-import { textOf } from "../../runtime/service/tables/row-text.ts";
-import { type Row, StoredTable } from "../../runtime/service/tables/stored-table.ts";
-import type { MemoryTree } from "../../runtime/state/memory-tree.ts";
+import { sortByText } from "../../runtime/service/machine/indexes/radix-sort.ts";
+import { RowSums } from "../../runtime/service/machine/tables/row-sums.ts";
+import { textOf } from "../../runtime/service/machine/tables/row-text.ts";
+import { type Row, StoredTable } from "../../runtime/service/machine/tables/stored-table.ts";
+import type { MemoryTree } from "../../runtime/storage/state/memory-tree.ts";
 import { buildService } from "../support/build-service.ts";
 import { tries } from "../support/effort.ts";
 

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { runbookLink } from "../../runtime/server/monitoring/runbook.ts";
+import { runbookLink } from "../../runtime/operations/monitoring/runbook.ts";
 import { sharedDirectory } from "../support/directories.ts";
 import { type AlertScenario, alertScenarios, SCRAPES_A_MINUTE, type SeriesOverTime } from "./alert-scenarios.ts";
 import { alerts } from "./alerts.ts";

@@ -1,4 +1,4 @@
-import type { AttributesOf, MetricName } from "../../runtime/telemetry/metrics.ts";
+import type { AttributesOf, MetricName } from "../../runtime/shared/telemetry/metrics.ts";
 
 /** A condition that a person should know about. */
 export interface Alert {

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { histogramBounds, type MetricName, metrics, prometheusName } from "../../runtime/telemetry/metrics.ts";
+import { histogramBounds, type MetricName, metrics, prometheusName } from "../../runtime/shared/telemetry/metrics.ts";
 import { alerts } from "./alerts.ts";
 import { dashboard } from "./dashboard.ts";
 import { madeDocuments } from "./documents.ts";

@@ -1,4 +1,4 @@
-import { type MetricName, metrics, prometheusName } from "../../runtime/telemetry/metrics.ts";
+import { type MetricName, metrics, prometheusName } from "../../runtime/shared/telemetry/metrics.ts";
 import { alerts } from "./alerts.ts";
 
 /** A Grafana dashboard with one panel for each metric, ready for import. */

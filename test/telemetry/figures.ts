@@ -1,4 +1,4 @@
-import type { Attributes, MetricSource, Observe, Telemetry } from "../../runtime/telemetry/telemetry.ts";
+import type { Attributes, MetricSource, Observe, Telemetry } from "../../runtime/shared/telemetry/telemetry.ts";
 
 /** A server or client with artificial figures. */
 export class ToySource implements MetricSource {

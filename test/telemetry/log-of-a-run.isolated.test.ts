@@ -3,7 +3,7 @@ import { startServer } from "hawser/server";
 import { memoryEngine } from "hawser/server/memory";
 import pino from "pino";
 import { expect, test } from "vitest";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { Notebook } from "../support/notebook.ts";
 import { Pinboard } from "../support/pinboard.ts";
 import { until } from "../support/until.ts";

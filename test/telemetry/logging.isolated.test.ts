@@ -6,7 +6,7 @@ import { limits } from "../../runtime/limits.ts";
 import { limitError } from "../../runtime/protocol/replicated/limits.ts";
 import { reportOfThrown } from "../../runtime/protocol/replicated/state-machine-report.ts";
 import type { ServerReport } from "../../runtime/protocol/server/server-events.ts";
-import { clientLog, type Logger, serverLog } from "../../runtime/telemetry/logging.ts";
+import { clientLog, type Logger, serverLog } from "../../runtime/shared/telemetry/logging.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 
 interface Line {

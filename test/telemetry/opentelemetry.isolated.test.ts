@@ -15,7 +15,7 @@ import {
 import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { openTelemetry } from "hawser/opentelemetry";
 import { afterEach, expect, test } from "vitest";
-import { histogramBounds, type MetricName, metrics } from "../../runtime/telemetry/metrics.ts";
+import { histogramBounds, type MetricName, metrics } from "../../runtime/shared/telemetry/metrics.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 import { attach, ToySource, toyServer } from "./figures.ts";
 

@@ -1,7 +1,7 @@
 import { prometheus } from "hawser/prometheus";
 import { expect, test } from "vitest";
-import { checkObservation, type ObservationOptions } from "../../runtime/telemetry/options.ts";
-import type { Telemetry, Tracer } from "../../runtime/telemetry/telemetry.ts";
+import { checkObservation, type ObservationOptions } from "../../runtime/shared/telemetry/options.ts";
+import type { Telemetry, Tracer } from "../../runtime/shared/telemetry/telemetry.ts";
 import { toyServer } from "./figures.ts";
 
 const logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };

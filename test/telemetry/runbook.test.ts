@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { reportOf, type StatusAnswer } from "../../cli/cluster/service-report.ts";
-import { runbookRows } from "../../cli/project/runbook-rows.ts";
-import { problemKinds } from "../../runtime/server/monitoring/problems.ts";
+import { problemKinds } from "../../runtime/operations/monitoring/problems.ts";
+import { runbookRows } from "../../scripts/runbook-rows.ts";
 import { root } from "../support/run-program.ts";
 
 const rows = runbookRows();
@@ -43,7 +43,7 @@ test("hawser status links each problem of a member to a row that names it", () =
 
 test.each([
   ["cli/cluster/service-report.ts", /code: "(\w+)"/g],
-  ["runtime/admin/page/problem-list.ts", /(?:row: |#row\()"(\w+)"/g],
+  ["runtime/operations/admin/page/problem-list.ts", /(?:row: |#row\()"(\w+)"/g],
 ])("the problems that %s finds itself have rows", (path, pattern) => {
   const anchors = found(read(path), pattern);
   expect(anchors).not.toEqual([]);

@@ -15,7 +15,7 @@ import { type Server, type ServerOptions, startServer, type Telemetry } from "ha
 import { memoryEngine } from "hawser/server/memory";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { RequestTracing } from "../../runtime/server/monitoring/request-tracing.ts";
+import { RequestTracing } from "../../runtime/operations/monitoring/request-tracing.ts";
 import { Notebook } from "../support/notebook.ts";
 import { ProtocolRelay } from "../support/protocol-relay.ts";
 import { SharedLog } from "../support/shared-log.ts";

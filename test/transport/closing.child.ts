@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { createMemoryTransport } from "../../runtime/transport/memory.ts";
 import { webSocketServer } from "../../runtime/transport/websocket/server.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";

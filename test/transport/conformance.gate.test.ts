@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
 import { InvalidArgumentError, ListenError } from "../../runtime/protocol/shared/errors.ts";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { createMemoryTransport } from "../../runtime/transport/memory.ts";
 import { webSocketServer } from "../../runtime/transport/websocket/server.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
-import { keyPairOf } from "../../runtime/security/key-pair.ts";
-import { encodeZ85 } from "../../runtime/security/z85.ts";
+import { keyPairOf } from "../../runtime/security/keys/key-pair.ts";
+import { encodeZ85 } from "../../runtime/security/keys/z85.ts";
 import { loadSodium, type Sodium } from "../../runtime/transport/zmtp/curve/sodium.ts";
 import { flag } from "../../runtime/transport/zmtp/framing.ts";
 import { commandNames, curveClient, curveServer, sealed, shakeHands } from "../support/curve-ends.ts";

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect as tcpConnect } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
-import type { CurveOptions } from "../../runtime/security/index.ts";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import type { CurveOptions } from "../../runtime/security/keys/index.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import type { Transport } from "../../runtime/transport/transport.ts";
 import { createZmtpTransport, type ZmtpOptions, zmtp } from "../../runtime/transport/zmtp/index.ts";
 import { nullMechanism } from "../../runtime/transport/zmtp/null-mechanism.ts";

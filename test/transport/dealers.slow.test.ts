@@ -8,7 +8,7 @@ import { memoryEngine } from "hawser/server/memory";
 import { createZmtpTransport, type ZmtpOptions } from "hawser/transport/zmtp";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { Dealer, Request } from "zeromq";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import type { Listener } from "../../runtime/transport/transport.ts";
 import { clientKeys, serverKeys } from "../support/curve-ends.ts";
 import { newDirectory } from "../support/directories.ts";

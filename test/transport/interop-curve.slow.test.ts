@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { afterEach, describe, expect, test } from "vitest";
-import type { CurveOptions } from "../../runtime/security/curve-options.ts";
-import { generateKeyPair, publicKeyOf } from "../../runtime/security/key-pair.ts";
+import type { CurveOptions } from "../../runtime/security/keys/curve-options.ts";
+import { generateKeyPair, publicKeyOf } from "../../runtime/security/keys/key-pair.ts";
 import type { ZeromqSocket, ZeromqSocketOptions } from "../../runtime/transport/zeromq/package.ts";
 import type { ClientEnd, ServerEnd } from "../support/ends.ts";
 import { createTransport, pairs, portIn, Stage } from "../support/interop.ts";

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { getHeapStatistics } from "node:v8";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { collectGarbage } from "../support/collect-garbage.ts";
 import { ClientEnd, ServerEnd } from "../support/ends.ts";
 import { createTransport, mechanisms } from "../support/interop.ts";

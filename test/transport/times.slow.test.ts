@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { inNextTurn } from "../../runtime/shell/next-turn.ts";
+import { inNextTurn } from "../../runtime/shared/shell/next-turn.ts";
 import type { RoutingId, Transport } from "../../runtime/transport/transport.ts";
 import { webSocket } from "../../runtime/transport/websocket/client.ts";
 import { webSocketServer } from "../../runtime/transport/websocket/server.ts";

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import type { LongFrame, Transport } from "../../runtime/transport/transport.ts";
 import { createZeromqTransport } from "../../runtime/transport/zeromq/index.ts";
 import { createZmtpTransport } from "../../runtime/transport/zmtp/index.ts";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type Socket, connect as tcpConnect } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import type { Transport } from "../../runtime/transport/transport.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
 import type { ClientEnd, ServerEnd } from "../support/ends.ts";

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { checkCurveOptions } from "../../runtime/security/curve-options.ts";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import { checkCurveOptions } from "../../runtime/security/keys/curve-options.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
 import { serverSocketOptions, type ZeromqSettings } from "../../runtime/transport/zeromq/options.ts";
 import { loadZeromq, type ZeromqRouter } from "../../runtime/transport/zeromq/package.ts";

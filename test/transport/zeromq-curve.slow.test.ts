@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
-import type { CurveOptions } from "../../runtime/security/curve-options.ts";
-import { generateKeyPair } from "../../runtime/security/key-pair.ts";
+import type { CurveOptions } from "../../runtime/security/keys/curve-options.ts";
+import { generateKeyPair } from "../../runtime/security/keys/key-pair.ts";
 import type { Transport } from "../../runtime/transport/transport.ts";
 import { createZeromqTransport, zeromq } from "../../runtime/transport/zeromq/index.ts";
 import { Stage } from "../support/interop.ts";

@@ -1,9 +1,9 @@
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { AccessReviews } from "../../runtime/access/access-reviews.ts";
-import type { Proof } from "../../runtime/access/admission.ts";
-import { type Ending, type Finding, Gate, type GateParts } from "../../runtime/access/gate.ts";
 import type { Guard } from "../../runtime/protocol/replicated/state-machine.ts";
 import { lockedTableError } from "../../runtime/protocol/shared/locked-tables.ts";
+import { AccessReviews } from "../../runtime/security/access/access-reviews.ts";
+import type { Proof } from "../../runtime/security/access/admission.ts";
+import { type Ending, type Finding, Gate, type GateParts } from "../../runtime/security/access/gate.ts";
 import { limits } from "../../runtime/server/limits.ts";
 
 beforeEach(() => {

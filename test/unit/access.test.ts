@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { isLoopback, isOnLoopback, namesThisMachine } from "../../runtime/access/local.ts";
-import { bearerToken, isOriginAdmitted } from "../../runtime/access/visitor.ts";
+import { isLoopback, isOnLoopback, namesThisMachine } from "../../runtime/security/access/local.ts";
+import { bearerToken, isOriginAdmitted } from "../../runtime/security/access/visitor.ts";
 
 /** The answers of all rules that ask whether a host is local. */
 function answers(host: string): readonly boolean[] {

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { atEndOfToken, checkAdmissionRules, checkWorkers, identify } from "../../runtime/access/admission.ts";
-import { strayProblem } from "../../runtime/access/exposure.ts";
 import { InvalidArgumentError } from "../../runtime/protocol/shared/errors.ts";
+import { atEndOfToken, checkAdmissionRules, checkWorkers, identify } from "../../runtime/security/access/admission.ts";
+import { strayProblem } from "../../runtime/security/access/exposure.ts";
 
 const visitor = { token: "t", address: undefined, origin: undefined, headers: { host: "localhost" } };
 

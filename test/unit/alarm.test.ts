@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Alarm, afterAwake } from "../../runtime/shell/alarm.ts";
+import { Alarm, afterAwake } from "../../runtime/shared/shell/alarm.ts";
 
 let rings: number[];
 let alarm: Alarm;

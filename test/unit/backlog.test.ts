@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { Backlog } from "../../runtime/shell/backlog.ts";
+import { Backlog } from "../../runtime/shared/shell/backlog.ts";
 
 test("a process is behind for as long as each turn brings more", async () => {
   let arrivals = 0;

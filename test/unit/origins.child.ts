@@ -1,6 +1,6 @@
 /** Work with an origin fails in several ways, and then the program's own: `origins.child.ts SETUP OWN_FAILURE`. */
 import { createReadStream } from "node:fs";
-import { inOrigin } from "../../runtime/shell/origins.ts";
+import { inOrigin } from "../../runtime/shared/shell/origins.ts";
 
 const [setup, ownFailure] = process.argv.slice(2) as [keyof typeof setups, keyof typeof failures];
 const { emit: earlyEmit } = process;

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { inOrigin } from "../../runtime/shell/origins.ts";
+import { inOrigin } from "../../runtime/shared/shell/origins.ts";
 import { sourceFlags } from "../support/node-flags.ts";
 
 const OWN = "the program's own";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { SnapshotRecord } from "../../generated/log/messages.ts";
-import { repaired, timeRepair } from "../../runtime/server/backup/restored-time.ts";
+import { repaired, timeRepair } from "../../runtime/operations/backup/restored-time.ts";
 
 const HOUR_MS = 3_600_000;
 

@@ -2,11 +2,11 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, test } from "vitest";
-import { projectTasks } from "../../cli/project/tasks.ts";
 import { withDefaults } from "../../codegen/drivers/with-defaults.ts";
 import { refusalRules } from "../../codegen/emit/vectors/refusal-rules.ts";
 import { lowerSchema } from "../../codegen/model/lower.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { projectTasks } from "../../scripts/tasks.ts";
 import { codecsOf } from "../../test/support/build-codec.ts";
 import { type GoldenFile, parseVectors, type RefusedFile } from "./vector-files.ts";
 

@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { projectTasks } from "../../cli/project/tasks.ts";
 import type { GeneratedFile, GenerateOptions } from "../../codegen/emit/generated-file.ts";
 import { emitKaitai, ksyId } from "../../codegen/emit/kaitai/emit-kaitai.ts";
 import { emitVectors } from "../../codegen/emit/vectors/emit-vectors.ts";
@@ -11,6 +10,7 @@ import { lowerSchema } from "../../codegen/model/lower.ts";
 import type { Family, Model, VersionModel } from "../../codegen/model/model.ts";
 import type { SchemaDocument } from "../../codegen/schema/document.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
+import { projectTasks } from "../../scripts/tasks.ts";
 import { expectedReading, type Reading } from "./reading.ts";
 import { takenWordsSchema } from "./taken-words.ts";
 

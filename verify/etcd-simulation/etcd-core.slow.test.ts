@@ -1,12 +1,16 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import type { Transaction } from "../../runtime/engine/etcd/client/etcd-api.ts";
-import { EtcdCore } from "../../runtime/engine/etcd/core/etcd-core.ts";
-import type { EtcdEffect, EtcdEvent, MemberSnapshots } from "../../runtime/engine/etcd/core/etcd-events.ts";
-import { encodeCopyRecord, encodeLogCut, type SnapshotCopy } from "../../runtime/engine/etcd/store/copy-records.ts";
-import { StoreKeys } from "../../runtime/engine/etcd/store/store-keys.ts";
-import { StoreTransactions, snapshotOf } from "../../runtime/engine/etcd/store/store-transactions.ts";
-import { encodeEntry, encodeHead } from "../../runtime/engine/stored-records.ts";
 import { limits } from "../../runtime/limits.ts";
+import type { Transaction } from "../../runtime/storage/engine/etcd/client/etcd-api.ts";
+import { EtcdCore } from "../../runtime/storage/engine/etcd/core/etcd-core.ts";
+import type { EtcdEffect, EtcdEvent, MemberSnapshots } from "../../runtime/storage/engine/etcd/core/etcd-events.ts";
+import {
+  encodeCopyRecord,
+  encodeLogCut,
+  type SnapshotCopy,
+} from "../../runtime/storage/engine/etcd/store/copy-records.ts";
+import { StoreKeys } from "../../runtime/storage/engine/etcd/store/store-keys.ts";
+import { StoreTransactions, snapshotOf } from "../../runtime/storage/engine/etcd/store/store-transactions.ts";
+import { encodeEntry, encodeHead } from "../../runtime/storage/engine/stored-records.ts";
 import { ModelStore } from "./model-store.ts";
 
 /** Tests one member step by step, with a store that answers at once unless the test changes this. */

@@ -1,14 +1,14 @@
-import type { KeyValue, Transaction } from "../../runtime/engine/etcd/client/etcd-api.ts";
-import { ownRecord, usableCopies } from "../../runtime/engine/etcd/core/snapshot-search.ts";
-import { decodeCopyRecord } from "../../runtime/engine/etcd/store/copy-records.ts";
-import type { StoreKeys } from "../../runtime/engine/etcd/store/store-keys.ts";
+import type { KeyValue, Transaction } from "../../runtime/storage/engine/etcd/client/etcd-api.ts";
+import { ownRecord, usableCopies } from "../../runtime/storage/engine/etcd/core/snapshot-search.ts";
+import { decodeCopyRecord } from "../../runtime/storage/engine/etcd/store/copy-records.ts";
+import type { StoreKeys } from "../../runtime/storage/engine/etcd/store/store-keys.ts";
 import {
   copiesOf,
   goneIndexOf,
   type SeenCopy,
   StoreTransactions,
   snapshotOf,
-} from "../../runtime/engine/etcd/store/store-transactions.ts";
+} from "../../runtime/storage/engine/etcd/store/store-transactions.ts";
 import { ModelDisk } from "./model-disk.ts";
 import type { ModelStore } from "./model-store.ts";
 import { check } from "./oracle.ts";

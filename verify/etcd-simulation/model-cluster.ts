@@ -4,8 +4,8 @@ import type {
   RequestFailure,
   Transaction,
   TransactionResult,
-} from "../../runtime/engine/etcd/client/etcd-api.ts";
-import { requestErrorOf } from "../../runtime/engine/etcd/client/etcd-failure.ts";
+} from "../../runtime/storage/engine/etcd/client/etcd-api.ts";
+import { requestErrorOf } from "../../runtime/storage/engine/etcd/client/etcd-failure.ts";
 import type { EventQueue } from "../shared/event-queue.ts";
 import type { Random } from "../shared/random.ts";
 import { ModelStore } from "./model-store.ts";

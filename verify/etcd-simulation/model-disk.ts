@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { SnapshotFile } from "../../runtime/engine/etcd/store/copy-records.ts";
+import type { SnapshotFile } from "../../runtime/storage/engine/etcd/store/copy-records.ts";
 
 /** A complete snapshot file on a disk. */
 export interface ModelFile {

@@ -5,7 +5,7 @@ import type {
   OperationResult,
   Transaction,
   TransactionResult,
-} from "../../runtime/engine/etcd/client/etcd-api.ts";
+} from "../../runtime/storage/engine/etcd/client/etcd-api.ts";
 
 /**
  * The state that etcd's members agree on, in memory: keys with revisions, transactions, the history for watches, and

@@ -14,5 +14,5 @@ export async function withMutation({ edits }: Mutation): Promise<typeof runWorld
 }
 
 /** The folder with the planted bugs. */
-export const FOLDER = "runtime/engine/etcd";
+export const FOLDER = "runtime/storage/engine/etcd";
 const copied = ["runtime", "generated", "test/support/seeded-random.ts", "verify/etcd-simulation", "verify/shared"];

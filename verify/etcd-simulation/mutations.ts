@@ -1,6 +1,6 @@
 import type { Edit } from "../shared/mutated-copy.ts";
 
-/** A bug that is planted in a copy of `runtime/engine/etcd`. */
+/** A bug that is planted in a copy of `runtime/storage/engine/etcd`. */
 export interface Mutation {
   readonly name: string;
   /** Describes the bug. */

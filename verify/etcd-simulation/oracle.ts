@@ -1,8 +1,8 @@
-import type { Entry, Leadership } from "../../runtime/engine/consensus.ts";
-import type { KeyValue } from "../../runtime/engine/etcd/client/etcd-api.ts";
-import type { BarrierOutcome, ProposalOutcome } from "../../runtime/engine/etcd/core/etcd-events.ts";
-import type { StoreKeys } from "../../runtime/engine/etcd/store/store-keys.ts";
-import { decodeEntry } from "../../runtime/engine/stored-records.ts";
+import type { Entry, Leadership } from "../../runtime/storage/engine/consensus.ts";
+import type { KeyValue } from "../../runtime/storage/engine/etcd/client/etcd-api.ts";
+import type { BarrierOutcome, ProposalOutcome } from "../../runtime/storage/engine/etcd/core/etcd-events.ts";
+import type { StoreKeys } from "../../runtime/storage/engine/etcd/store/store-keys.ts";
+import { decodeEntry } from "../../runtime/storage/engine/stored-records.ts";
 
 /** A simulated world has broken a rule of `ConsensusEngine`. */
 export class Violation extends Error {

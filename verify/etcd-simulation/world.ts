@@ -1,8 +1,8 @@
-import type { KeyValue } from "../../runtime/engine/etcd/client/etcd-api.ts";
-import { StoreTransactions, snapshotOf } from "../../runtime/engine/etcd/store/store-transactions.ts";
-import { decodeIdentity, encodeEntry } from "../../runtime/engine/stored-records.ts";
 import type { Limits } from "../../runtime/limits.ts";
 import { limits } from "../../runtime/limits.ts";
+import type { KeyValue } from "../../runtime/storage/engine/etcd/client/etcd-api.ts";
+import { StoreTransactions, snapshotOf } from "../../runtime/storage/engine/etcd/store/store-transactions.ts";
+import { decodeIdentity, encodeEntry } from "../../runtime/storage/engine/stored-records.ts";
 import { EventQueue } from "../shared/event-queue.ts";
 import { Random } from "../shared/random.ts";
 import { MemberDisks } from "./member-disks.ts";

@@ -3,7 +3,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { projectTasks } from "../../cli/project/tasks.ts";
+import { projectTasks } from "../../scripts/tasks.ts";
 import { sourceFlags } from "../../test/support/node-flags.ts";
 import { type Edit, edited } from "../shared/mutated-copy.ts";
 
@@ -17,7 +17,7 @@ export interface PlantedBug extends Edit {
 }
 
 const barrier = (name: string) => ({
-  file: "runtime/engine/etcd/etcd-engine.ts",
+  file: "runtime/storage/engine/etcd/etcd-engine.ts",
   original: `  ${name}(): Promise<{ readonly index: number }> {`,
   mutated: `  ${name}(): Promise<{ readonly index: number }> {\n    return Promise.resolve({ index: 0 });`,
 });
@@ -36,7 +36,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     check: "linearizable",
   },
   "write-without-flush": {
-    file: "runtime/engine/lmdb/write-ahead-disk.ts",
+    file: "runtime/storage/engine/lmdb/write-ahead-disk.ts",
     original: 'process.platform === "linux" ? constants.O_DSYNC : 0',
     mutated: "constants.O_NOCTTY",
     args: "--engine lmdb --only cut-power --patience 30",
@@ -44,7 +44,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     check: "no process fails",
   },
   "manifest-without-flush": {
-    file: "runtime/state/files/checkpoint-files.ts",
+    file: "runtime/storage/state/files/checkpoint-files.ts",
     original: "bytes, { flush: true }",
     mutated: "bytes, { flush: false }",
     args: "--engine lmdb --state disk --only kill-in-checkpoint --seconds 120 --patience 30",
@@ -65,13 +65,13 @@ export function unpackCommit(commit: string, folder: string): void {
   copy(NEMESIS, folder);
   const tasks = projectTasks.filter(({ out }) => out.startsWith("verify/nemesis/"));
   const more = `(projectTasks as unknown[]).splice(0, Infinity, ...projectTasks.filter(({ out }) => out.startsWith("generated/")), ...${JSON.stringify(tasks)});`;
-  writeFileSync(join(folder, "cli/project/tasks.ts"), more, { flag: "a" });
-  execFileSync(process.execPath, [...sourceFlags, "cli/project/generate.ts"], { cwd: folder });
+  writeFileSync(join(folder, "scripts/tasks.ts"), more, { flag: "a" });
+  execFileSync(process.execPath, [...sourceFlags, "scripts/generate.ts"], { cwd: folder });
 }
 
 export function plant(bug: PlantedBug, folder: string): void {
   prepare(folder);
-  copy([...NEMESIS, "package.json", "cli", "codegen", "generated", "runtime", "schema"], folder);
+  copy([...NEMESIS, "package.json", "cli", "codegen", "generated", "runtime", "schema", "scripts"], folder);
   writeFileSync(join(folder, bug.file), edited(readFileSync(join(folder, bug.file), "utf8"), bug));
 }
 

@@ -2,7 +2,7 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePorts } from "../../examples/free-ports.ts";
 import { OwnedProcess } from "../../examples/owned-process.ts";
-import type { AdminStatus } from "../../runtime/admin/answers.ts";
+import type { AdminStatus } from "../../runtime/operations/admin/answers.ts";
 
 /** One machine with its volume, over all starts of its server. */
 export class Machine {

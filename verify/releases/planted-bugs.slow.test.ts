@@ -13,7 +13,7 @@ test.each(Object.entries(plantedBugs))("the check %s fails only with its planted
 
   const sources = newDirectory();
   symlinkSync(join(root, "node_modules"), join(sources, "node_modules"));
-  for (const path of ["package.json", "cli", "codegen", "generated", "runtime", "schema", "test/support"])
+  for (const path of ["package.json", "cli", "codegen", "generated", "runtime", "schema", "scripts", "test/support"])
     cpSync(join(root, path), join(sources, path), { recursive: true });
   writeFileSync(join(sources, bug.file), edited(readFileSync(join(root, bug.file), "utf8"), bug));
   await expectViolation({ ...options, sources }, new RegExp(`^${check}:`));

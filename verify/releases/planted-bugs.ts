@@ -14,7 +14,7 @@ function migrated(kind: "scale" | "enum", slot: string, skipsChanged = true): Pl
 
 /** The build stores the fallbacks of the new fields in place of a step's result. */
 const unfilled: Edit = {
-  file: "runtime/service/build/step-run.ts",
+  file: "runtime/service/machine/build/step-run.ts",
   original: "if (this.#unlisted.length === 0) return row;",
   mutated: "return rowIn(stored.message);",
 };
@@ -23,7 +23,7 @@ const unfilled: Edit = {
 function lossy(family: string): Edit {
   const original = "dropped === undefined && given[field] !== undefined";
   return {
-    file: "runtime/service/conversions/release-step.ts",
+    file: "runtime/service/machine/conversions/release-step.ts",
     original,
     mutated: `${original} && family !== "${family}"`,
   };
@@ -35,7 +35,7 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
   "right access": { ...unfilled, plan: migrated("scale", "debt"), only: ["deploy", "place"] },
   "right rows": {
     // The build demands no choice for `changed`.
-    file: "runtime/service/build/step-run.ts",
+    file: "runtime/service/machine/build/step-run.ts",
     original: "this.#stage.changed[table] !== undefined",
     mutated: "true",
     plan: migrated("scale", "price", false),
@@ -45,7 +45,7 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
   "right events": { ...unfilled, plan: migrated("enum", "audience"), only: ["deploy", "remind"] },
   "confirmed refusals": {
     // The items of a list are not converted, so the service refuses what it should serve.
-    file: "runtime/service/conversions/release-step.ts",
+    file: "runtime/service/machine/conversions/release-step.ts",
     original: "value.map(item)",
     mutated: "value",
     plan: { edits: [{ release: 2, kind: "scale", slot: "cost", by: "conversion" }] },
@@ -53,7 +53,7 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
   },
   "refused slips": {
     // Nothing compares the conversions of two branches.
-    file: "runtime/release/compare-records.ts",
+    file: "runtime/shared/release/compare-records.ts",
     original: "known.changes && own.changes ?",
     mutated: "false ?",
     plan: {
@@ -80,7 +80,7 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
   },
   "lossless rollbacks": {
     // A rollback does not upgrade again.
-    file: "runtime/service/build/state-build.ts",
+    file: "runtime/service/machine/build/state-build.ts",
     original: "to < from && !checks.acceptsLoss",
     mutated: "false",
     plan: migrated("scale", "price"),
@@ -88,7 +88,7 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
   },
   "equal replays": {
     // Only the leader runs the steps.
-    file: "runtime/service/build/state-build.ts",
+    file: "runtime/service/machine/build/state-build.ts",
     original: "yield* tables.run();",
     mutated: "",
     plan: migrated("scale", "price"),
@@ -96,7 +96,7 @@ export const plantedBugs: Readonly<Record<Check, PlantedBug>> = {
   },
   "edited conversions": {
     // A waiting job is converted when a worker takes it, and not at the upgrade.
-    file: "runtime/service/upgrades/service-migrator.ts",
+    file: "runtime/service/machine/upgrades/service-migrator.ts",
     original: 'messages.transcoded("work", payload, to) ?? payload',
     mutated: "payload",
     plan: { edits: [{ release: 2, kind: "scale", slot: "price", by: "conversion" }] },

@@ -39,8 +39,8 @@ export const generator: Paths = [
 const toolkit: Paths = [...generator, ...otherOutputs, ...within("cli", "frames conform project")];
 export const conformance: Paths = [...toolkit, "verify/conformance", "test/codegen", "test/protocols"];
 
-export const etcd: Paths = ["runtime/engine/etcd", "examples/cluster"];
-const backups = ["runtime/server/archive", "runtime/server/backup", "cli/backup"];
+export const etcd: Paths = ["runtime/storage/engine/etcd", "examples/cluster"];
+const backups = ["runtime/operations/archive", "runtime/operations/backup", "cli/backup"];
 /** What every client and server runs. It depends on the generated text, and not on the generator. */
 export const core: Paths = [
   "generated",
@@ -48,13 +48,19 @@ export const core: Paths = [
     "runtime",
     "index.ts browser.ts limits.ts wire protocol shell security network access transport engine client server",
   ),
-  ...without(["runtime/engine/etcd", "runtime/server/archive"]),
+  ...without(["runtime/storage/engine/etcd", "runtime/operations/archive"]),
 ];
-export const services: Paths = [...core, ...generator, "runtime/service", "runtime/testing", "runtime/app"];
-const http = [...services, "runtime/http", "runtime/run", "runtime/telemetry"];
+export const services: Paths = [
+  ...core,
+  ...generator,
+  "runtime/service/machine",
+  "runtime/service/testing",
+  "runtime/service/app",
+];
+const http = [...services, "runtime/service/http", "runtime/run", "runtime/shared/telemetry"];
 const admin = [...within("runtime", "admin telemetry run"), ...within("cli", "cluster state store")];
 export const servers: Paths = [...http, ...admin, ...etcd, ...backups];
-const projects = [...http, "runtime/react", "templates", ...within("cli", "init dev project")];
+const projects = [...http, "runtime/client/react", "templates", ...within("cli", "init dev project")];
 const product = [
   "cli",
   "codegen",
@@ -87,7 +93,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/calls/python/": [...conformance, "examples", "bench/calls"],
   "test/capture/": [...generator, "generated", "cli/capture", "cli/frames"],
   "test/cluster-example": [...servers, "examples"],
-  "test/codegen/": [...toolkit, "cli", "generated", "runtime/security", "examples", "templates"],
+  "test/codegen/": [...toolkit, "cli", "generated", "runtime/security/keys", "examples", "templates"],
   "test/codegen/init": [...toolkit, ...projects, ...admin],
   "test/codegen/payload-codecs": services,
   "test/conform/": [...toolkit, "examples/python-client"],
@@ -104,7 +110,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/export-example": [...http, "examples/export"],
   "test/go-client": [...http, "codegen/emit/go", "examples/go-client", "examples/key-value"],
   "test/handlers/": servers,
-  "test/http/": [...http, ...etcd, "runtime/admin"],
+  "test/http/": [...http, ...etcd, "runtime/operations/admin"],
   "test/java-client": [...http, "codegen/emit/java", "examples/java-client", "examples/key-value"],
   "test/java/": [...generator, "codegen/emit/java"],
   "test/java/lint": "everything",
@@ -116,7 +122,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/package/": product,
   "test/package/init-react": [...projects, "docs/services/nextjs.md"],
   "test/package/install": [
-    "cli/project",
+    "scripts",
     "cli/init",
     "templates",
     "tsconfig.build.json",
@@ -129,7 +135,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/postgresql-example": ["runtime/wire", "examples/postgresql"],
   "test/property/": http,
   "test/protocol-change/": [...core, ...toolkit],
-  "test/protocol-change/all-checks": ["cli/project", "schema/messages.yaml", "schema/log.yaml"],
+  "test/protocol-change/all-checks": ["scripts", "schema/messages.yaml", "schema/log.yaml"],
   "test/protocols/": [...toolkit, "cli/capture"],
   "test/python-client": [...http, "codegen/emit/python", "examples/python-client"],
   "test/readme": [...projects, ...toolkit, "README.md", "examples"],
@@ -138,7 +144,7 @@ export const testInputs: Readonly<Record<string, Inputs>> = {
   "test/released/release-bugs": [...servers, "verify/releases"],
   "test/runtimes/": [...http, "test/service"],
   "test/rust-guide": [...generator, "codegen/emit/rust"],
-  "test/service/": [...services, ...etcd, "runtime/telemetry"],
+  "test/service/": [...services, ...etcd, "runtime/shared/telemetry"],
   "test/session-clients": [...servers, ...toolkit, "examples", "test/example-clients"],
   "test/short-form/": [...http, ...admin],
   "test/system-tables/": [...services, ...admin],

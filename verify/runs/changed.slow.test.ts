@@ -13,8 +13,8 @@ import { CheckRecord } from "./record.ts";
 
 let folder: string;
 const checks: readonly Check[] = [
-  { name: "echo server", inputs: ["runtime", "!runtime/http", "generated"] },
-  { name: "echo http", inputs: ["runtime/http", "verify/load"] },
+  { name: "echo server", inputs: ["runtime", "!runtime/service/http", "generated"] },
+  { name: "echo http", inputs: ["runtime/service/http", "verify/load"] },
   { name: "echo generator", inputs: ["codegen"] },
   { name: "echo lint", inputs: "everything" },
 ];
@@ -29,7 +29,7 @@ function write(path: string, text = "changed"): void {
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "hawser-changed-"));
-  for (const path of ["runtime/a.ts", "runtime/http/b.ts", "codegen/c.ts", "generated/d.ts", "test/data.json"])
+  for (const path of ["runtime/a.ts", "runtime/service/http/b.ts", "codegen/c.ts", "generated/d.ts", "test/data.json"])
     write(path, "");
   write("verify/load/main.ts", 'load("../../test/helper.ts");');
   write("test/helper.ts", 'read("data.json");');
@@ -46,7 +46,7 @@ beforeEach(() => {
 
 test.each([
   ["an edit", () => write("runtime/a.ts"), ["lint", "server"]],
-  ["a new file in an excluded folder", () => write("runtime/http/new.ts"), ["http", "lint"]],
+  ["a new file in an excluded folder", () => write("runtime/service/http/new.ts"), ["http", "lint"]],
   ["a deletion", () => rmSync(join(folder, "runtime/a.ts")), ["lint", "server"]],
   ["an edit of a helper's data", () => write("test/data.json"), ["http", "lint"]],
   ["a README", () => write("runtime/README.md"), ["lint"]],
@@ -127,7 +127,7 @@ describe("in this repository", () => {
   });
 
   test.each([
-    ["runtime/server/archive/shipper.ts", "test/archive/", "test/transport/"],
+    ["runtime/operations/archive/shipper.ts", "test/archive/", "test/transport/"],
     ["codegen/emit/rust/emit-rust.ts", "conformance --only codecs", "nemesis --seed"],
   ])("%s selects %s, and not %s", (file, selected, skipped) => {
     const inputs = new CheckInputs(checkout, all);

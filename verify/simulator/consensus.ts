@@ -1,8 +1,8 @@
 import { encodeLogMessage } from "../../generated/log/codec.ts";
 import type { LogEntry } from "../../generated/log/messages.ts";
-import { AmbiguousCommitError, NotLeaderError, UnavailableError } from "../../runtime/engine/consensus.ts";
 import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
 import type { LogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
+import { AmbiguousCommitError, NotLeaderError, UnavailableError } from "../../runtime/storage/engine/consensus.ts";
 import type { SimulatedProcess } from "./process.ts";
 import type { SessionOracle, Simulation } from "./simulation.ts";
 import { check } from "./violation.ts";
@@ -47,7 +47,7 @@ interface ConsensusWorld<Member> extends Simulation {
 
 /**
  * A replicated log without a consensus protocol: one list that all members share, and the world chooses the leader. It
- * keeps the rules of `runtime/engine/consensus.ts`, and uses every freedom that they leave. Proposals can fail, or fail
+ * keeps the rules of `runtime/storage/engine/consensus.ts`, and uses every freedom that they leave. Proposals can fail, or fail
  * and be committed later. A new leader takes over some of its predecessor's open proposals. A former leader learns late
  * that it was replaced.
  */

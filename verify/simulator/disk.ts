@@ -1,9 +1,9 @@
 import type { StateSummary } from "../../generated/state/messages.ts";
 import type { MemberState } from "../../runtime/protocol/member/member-events.ts";
 import { restoreSnapshot, viewBeside } from "../../runtime/server/snapshots/snapshot.ts";
-import { FaultLatch } from "../../runtime/state/fault-latch.ts";
-import { StoredState, tableStorageOf } from "../../runtime/state/stored-state.ts";
-import { snapshotOf, type TestSnapshot } from "../../runtime/testing/test-member.ts";
+import { snapshotOf, type TestSnapshot } from "../../runtime/service/testing/test-member.ts";
+import { FaultLatch } from "../../runtime/storage/state/fault-latch.ts";
+import { StoredState, tableStorageOf } from "../../runtime/storage/state/stored-state.ts";
 import { HeapStore } from "../../test/support/heap-store.ts";
 import type { Random } from "../shared/random.ts";
 

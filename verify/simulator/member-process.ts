@@ -2,7 +2,6 @@ import { decodeSnapshotMessage } from "../../generated/log/codec.ts";
 import type { LogEntry, SnapshotRecord } from "../../generated/log/messages.ts";
 import { decodeClientMessage, encodeServerMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { ClientMessage, Member, ServerMessage } from "../../generated/protocol/messages.ts";
-import { NotLeaderError, UnavailableError } from "../../runtime/engine/consensus.ts";
 import { limits } from "../../runtime/limits.ts";
 import type { MemberCore } from "../../runtime/protocol/member/member-core.ts";
 import type {
@@ -21,8 +20,9 @@ import type { StateMachine } from "../../runtime/protocol/replicated/state-machi
 import type { AuthorizationRequest, Decision } from "../../runtime/protocol/server/authorization.ts";
 import type { ClientIdentity, DerivedIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import type { Role, ServerEffect, ServerReport } from "../../runtime/protocol/server/server-events.ts";
-import { tableStorageOf } from "../../runtime/state/stored-state.ts";
-import { testSeed } from "../../runtime/testing/test-seed.ts";
+import { testSeed } from "../../runtime/service/testing/test-seed.ts";
+import { NotLeaderError, UnavailableError } from "../../runtime/storage/engine/consensus.ts";
+import { tableStorageOf } from "../../runtime/storage/state/stored-state.ts";
 import { DeployedServerManner } from "../../test/support/deployed-server.ts";
 import { RateWatch } from "./access.ts";
 import type { SkewedClock } from "./clock.ts";

@@ -1,4 +1,3 @@
-import { readLogEntry } from "../../runtime/engine/log-reading.ts";
 import { limits } from "../../runtime/limits.ts";
 import { MemberCore } from "../../runtime/protocol/member/member-core.ts";
 import type {
@@ -10,7 +9,8 @@ import type {
 } from "../../runtime/protocol/member/member-events.ts";
 import type { Outcome } from "../../runtime/protocol/member/procedures.ts";
 import type { AppliedEntry } from "../../runtime/protocol/replicated/replicated-state.ts";
-import { testSeed } from "../../runtime/testing/test-seed.ts";
+import { testSeed } from "../../runtime/service/testing/test-seed.ts";
+import { readLogEntry } from "../../runtime/storage/engine/log-reading.ts";
 import type { SimulatedDisk } from "./disk.ts";
 import { checkDispatcher } from "./jobs/dispatcher-invariants.ts";
 import { check } from "./violation.ts";

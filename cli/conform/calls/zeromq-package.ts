@@ -1,6 +1,6 @@
 import type * as Zeromq from "zeromq";
 import { reasonOf } from "../../../codegen/output.ts";
-import { optionalPackage, requireInstalled } from "../../../runtime/shell/optional-package.ts";
+import { optionalPackage, requireInstalled } from "../../../runtime/shared/shell/optional-package.ts";
 import { CommandError } from "../../command.ts";
 
 /** Throws an error that says how to install it. */

@@ -1,5 +1,9 @@
 import type { Scaling } from "../../../codegen/model/model.ts";
-import { type AnnotatedField, type AnnotatedShape, resolved } from "../../../runtime/service/inspection/row-shapes.ts";
+import {
+  type AnnotatedField,
+  type AnnotatedShape,
+  resolved,
+} from "../../../runtime/service/machine/inspection/row-shapes.ts";
 import type { JsonShape } from "../../../runtime/wire/json/shapes.ts";
 import { isInVersion } from "../../../runtime/wire/json/versions.ts";
 import type { TableShape } from "../table-shape.ts";

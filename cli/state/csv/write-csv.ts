@@ -1,7 +1,7 @@
 import { stringify } from "csv-stringify/sync";
 import { VERSION_PROPERTY } from "../../../runtime/protocol/replicated/system-port.ts";
-import { isoTimeOf } from "../../../runtime/service/inspection/iso-times.ts";
-import { jsonText } from "../../../runtime/service/inspection/row-shapes.ts";
+import { isoTimeOf } from "../../../runtime/service/machine/inspection/iso-times.ts";
+import { jsonText } from "../../../runtime/service/machine/inspection/row-shapes.ts";
 import { isNumeric } from "./cells.ts";
 import type { Column } from "./columns.ts";
 import type { CsvOptions } from "./dialect.ts";

@@ -1,5 +1,5 @@
 import { VERSION_PROPERTY } from "../../../runtime/protocol/replicated/system-port.ts";
-import { jsonText, withIsoTimes } from "../../../runtime/service/inspection/row-shapes.ts";
+import { jsonText, withIsoTimes } from "../../../runtime/service/machine/inspection/row-shapes.ts";
 import { CommandError } from "../../command.ts";
 import { postgresTimeOf } from "../time-texts.ts";
 import { shown } from "../value-error.ts";

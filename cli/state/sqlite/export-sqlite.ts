@@ -4,7 +4,7 @@
  */
 import type { DatabaseSync } from "node:sqlite";
 import { setImmediate } from "node:timers/promises";
-import type { SnapshotRecord } from "../../../runtime/engine/inspection/index.ts";
+import type { SnapshotRecord } from "../../../runtime/storage/engine/inspection/index.ts";
 import type { Leader } from "../../cluster/admin-client.ts";
 import type { CommandOutput } from "../../command.ts";
 import { asCommandError, timeOf } from "../../describe.ts";

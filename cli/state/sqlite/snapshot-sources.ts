@@ -1,7 +1,7 @@
 /** Gets one snapshot with all its rows from a running service, a directory, a backup or an archive. */
 import { stat } from "node:fs/promises";
-import { isMemberSource, type SnapshotRecord } from "../../../runtime/engine/inspection/index.ts";
-import { Archive } from "../../../runtime/server/archive/archive.ts";
+import { Archive } from "../../../runtime/operations/archive/archive.ts";
+import { isMemberSource, type SnapshotRecord } from "../../../runtime/storage/engine/inspection/index.ts";
 import { findLeader, type Leader } from "../../cluster/admin-client.ts";
 import type { CommandOutput } from "../../command.ts";
 import { refuseOptions, type Source, type StateValues } from "../source.ts";

@@ -1,14 +1,15 @@
 /** Reads the tables of a snapshot in one pass, with the fields and names of the version that was active. */
+
+import { ReleaseRows } from "../../../runtime/service/machine/conversions/release-rows.ts";
+import { existsIn, type FamilyCodec, type TableDefinition } from "../../../runtime/service/machine/definition.ts";
+import { stateJsonOf } from "../../../runtime/service/machine/inspection/state-json.ts";
+import { rowIn } from "../../../runtime/service/machine/tables/stored-table.ts";
 import {
   type Catalog,
   type SnapshotRecord,
   StateChunks,
   systemRowIn,
-} from "../../../runtime/engine/inspection/index.ts";
-import { ReleaseRows } from "../../../runtime/service/conversions/release-rows.ts";
-import { existsIn, type FamilyCodec, type TableDefinition } from "../../../runtime/service/definition.ts";
-import { stateJsonOf } from "../../../runtime/service/inspection/state-json.ts";
-import { rowIn } from "../../../runtime/service/tables/stored-table.ts";
+} from "../../../runtime/storage/engine/inspection/index.ts";
 import type { Leader } from "../../cluster/admin-client.ts";
 import { CommandError } from "../../command.ts";
 import { type Column, columnsOf } from "../csv/columns.ts";

@@ -1,11 +1,11 @@
 /** Chooses the SQLite type of each field, and converts the JSON of its values. */
-import { isoTimeOf, type TimeUnit } from "../../../runtime/service/inspection/iso-times.ts";
+import { isoTimeOf, type TimeUnit } from "../../../runtime/service/machine/inspection/iso-times.ts";
 import {
   type AnnotatedShape,
   type JsonRewrite,
   jsonText,
   rewritten,
-} from "../../../runtime/service/inspection/row-shapes.ts";
+} from "../../../runtime/service/machine/inspection/row-shapes.ts";
 import { RoundedNumber } from "../../../runtime/wire/json/parse-json.ts";
 import type { Column } from "../csv/columns.ts";
 import type { SqliteValue } from "./sqlite-file.ts";

@@ -1,4 +1,4 @@
-import type { Change } from "../../../runtime/release/record.ts";
+import type { Change } from "../../../runtime/shared/release/record.ts";
 
 /** Format 3 of the lock has each release's changes as texts, such as `migration lowerMails`. */
 export type ChangeTexts = Readonly<Record<string, readonly string[]>>;

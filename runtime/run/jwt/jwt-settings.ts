@@ -1,8 +1,8 @@
 import type * as Jose from "jose";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { leavesMachineInClearText } from "../../shell/clear-text.ts";
-import { packageError } from "../../shell/optional-package.ts";
-import type { Logger } from "../../telemetry/logging.ts";
+import { leavesMachineInClearText } from "../../shared/shell/clear-text.ts";
+import { packageError } from "../../shared/shell/optional-package.ts";
+import type { Logger } from "../../shared/telemetry/logging.ts";
 import type { ClaimsType } from "../claims-type.ts";
 import type { SettingName } from "../setting-table.ts";
 import type { Settings } from "../settings.ts";

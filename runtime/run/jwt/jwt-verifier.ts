@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import type * as Jose from "jose";
-import type { WebSocketUser } from "../../access/visitor.ts";
 import { RecentMap } from "../../protocol/collections/recent-map.ts";
 import { DATE_MS_MAX } from "../../protocol/shared/limits.ts";
-import { limits as telemetryLimits } from "../../telemetry/limits.ts";
-import type { Logger } from "../../telemetry/logging.ts";
+import type { WebSocketUser } from "../../security/access/visitor.ts";
+import { limits as telemetryLimits } from "../../shared/telemetry/limits.ts";
+import type { Logger } from "../../shared/telemetry/logging.ts";
 import { limits } from "../limits.ts";
 import type { ClaimMapping } from "./claim-mapping.ts";
 import { type Issuers, signsForTenant } from "./issuers.ts";

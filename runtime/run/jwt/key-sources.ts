@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import type { Logger } from "../../telemetry/logging.ts";
+import type { Logger } from "../../shared/telemetry/logging.ts";
 import { limits } from "../limits.ts";
 import { fetchKeys } from "./fetch-keys.ts";
 import { parseSigningKeys, type SigningKey } from "./signing-keys.ts";

@@ -1,5 +1,5 @@
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { checkKeys } from "../../shell/check-options.ts";
+import { checkKeys } from "../../shared/shell/check-options.ts";
 import { parseJsonObject } from "../json-file.ts";
 import { DEFAULTS } from "../options.ts";
 import type { SettingName } from "../setting-table.ts";

@@ -1,6 +1,6 @@
 import { createPublicKey, createSecretKey, type KeyObject, type webcrypto } from "node:crypto";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { keyFileText } from "../../security/key-file-text.ts";
+import { keyFileText } from "../../security/keys/key-file-text.ts";
 
 /** A key that checks the signatures of JWTs. */
 export interface SigningKey {

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { encodeAppLinkMessage } from "../../../generated/app-link/codec.ts";
 import type { Member } from "../../protocol/index.ts";
-import { withTimeout } from "../../shell/with-timeout.ts";
+import { withTimeout } from "../../shared/shell/with-timeout.ts";
 import type { ClientConnection, MemberLink } from "../../transport/transport.ts";
 import type { CheckedServerOptions } from "../options.ts";
 

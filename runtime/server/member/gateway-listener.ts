@@ -1,7 +1,5 @@
 import type { Capabilities, History } from "../../../generated/protocol/messages.ts";
-import type { AccessReviews } from "../../access/access-reviews.ts";
-import type { Gate, IdentifiedClient } from "../../access/gate.ts";
-import { encodeMembership } from "../../access/member-proof.ts";
+import type { ServerStatus } from "../../operations/monitoring/server-status.ts";
 import type { IsAttemptOver } from "../../protocol/client/gateway-jobs.ts";
 import type { Member } from "../../protocol/index.ts";
 import type { Answers } from "../../protocol/member/member-events.ts";
@@ -18,6 +16,9 @@ import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { gatewayClient } from "../../protocol/shared/negotiation.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import type { Overload } from "../../protocol/shared/overload.ts";
+import type { AccessReviews } from "../../security/access/access-reviews.ts";
+import type { Gate, IdentifiedClient } from "../../security/access/gate.ts";
+import { encodeMembership } from "../../security/access/member-proof.ts";
 import { createMemoryTransport } from "../../transport/memory.ts";
 import type {
   ClientConnection,
@@ -32,7 +33,6 @@ import type {
   Transport,
 } from "../../transport/transport.ts";
 import type { Authorize } from "../access.ts";
-import type { ServerStatus } from "../monitoring/server-status.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import { placeOf } from "./listening.ts";
 

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { UnavailableError } from "../../engine/consensus.ts";
 import { awaitedByEntry } from "../../protocol/member/unbuilt-indexes.ts";
 import type { IndexPort, UnbuiltIndex } from "../../protocol/replicated/index-port.ts";
 import type { AppliedEntry, ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
-import { nextTurn } from "../../shell/next-turn.ts";
-import { TimeSlice } from "../../shell/time-slice.ts";
+import { nextTurn } from "../../shared/shell/next-turn.ts";
+import { TimeSlice } from "../../shared/shell/time-slice.ts";
+import { UnavailableError } from "../../storage/engine/consensus.ts";
 import { limits } from "../limits.ts";
 
 export interface BuildingMember {

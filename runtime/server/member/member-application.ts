@@ -1,32 +1,32 @@
 import type { Member } from "../../../generated/protocol/messages.ts";
-import type { AccessReviews } from "../../access/access-reviews.ts";
+import type { CommitProblems } from "../../operations/monitoring/commit-problems.ts";
+import type { LoadProgressMonitor } from "../../operations/monitoring/load-progress.ts";
+import { isLedByStranger } from "../../operations/monitoring/server-status.ts";
+import type { ServerTelemetry } from "../../operations/monitoring/server-telemetry.ts";
+import type { Supervision } from "../../operations/watchdog/supervision.ts";
+import type { MemberCore } from "../../protocol/member/member-core.ts";
+import type { MemberState } from "../../protocol/member/member-events.ts";
+import { readNotes, wantedIndex } from "../../protocol/member/member-notes.ts";
+import { hasServiceState } from "../../protocol/replicated/format-features.ts";
+import type { VersionBuild } from "../../protocol/replicated/version-builds.ts";
+import type { AccessReviews } from "../../security/access/access-reviews.ts";
+import { type Deferred, deferred } from "../../shared/shell/deferred.ts";
+import { inNextTurn } from "../../shared/shell/next-turn.ts";
+import { BatchPauses, TimeSlice } from "../../shared/shell/time-slice.ts";
 import {
   type Application,
   type Entry,
   type Leadership,
   type SnapshotRef,
   UnavailableError,
-} from "../../engine/consensus.ts";
-import { checkDelivery, isEmptyEntry, readLogEntry } from "../../engine/log-reading.ts";
-import type { MemberCore } from "../../protocol/member/member-core.ts";
-import type { MemberState } from "../../protocol/member/member-events.ts";
-import { readNotes, wantedIndex } from "../../protocol/member/member-notes.ts";
-import { hasServiceState } from "../../protocol/replicated/format-features.ts";
-import type { VersionBuild } from "../../protocol/replicated/version-builds.ts";
-import { type Deferred, deferred } from "../../shell/deferred.ts";
-import { inNextTurn } from "../../shell/next-turn.ts";
-import { BatchPauses, TimeSlice } from "../../shell/time-slice.ts";
+} from "../../storage/engine/consensus.ts";
+import { checkDelivery, isEmptyEntry, readLogEntry } from "../../storage/engine/log-reading.ts";
 import { limits } from "../limits.ts";
-import type { CommitProblems } from "../monitoring/commit-problems.ts";
-import type { LoadProgressMonitor } from "../monitoring/load-progress.ts";
-import { isLedByStranger } from "../monitoring/server-status.ts";
-import type { ServerTelemetry } from "../monitoring/server-telemetry.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import { restoreSnapshot } from "../snapshots/snapshot.ts";
 import type { SnapshotReader } from "../snapshots/snapshot-reader.ts";
 import type { StateStorage } from "../storage/state-storage.ts";
 import { isBad } from "../storage/storage-handover.ts";
-import type { Supervision } from "../watchdog/supervision.ts";
 import type { HeapMonitor } from "./heap-monitor.ts";
 import type { IndexBuilder } from "./index-builder.ts";
 import type { MemberBackups } from "./member-backups.ts";

@@ -1,9 +1,9 @@
 import type { AppLinkMessage } from "../../../generated/app-link/messages.ts";
 import type { ClientMessage } from "../../../generated/protocol/messages.ts";
-import { appIdentity, decodeMemberFrame } from "../../access/app-identity.ts";
-import { provesSecret } from "../../access/member-proof.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
 import { gatewayClient } from "../../protocol/shared/negotiation.ts";
+import { appIdentity, decodeMemberFrame } from "../../security/access/app-identity.ts";
+import { provesSecret } from "../../security/access/member-proof.ts";
 import type { ClientIdentity, RoutingId } from "../../transport/transport.ts";
 import type { CheckedServerOptions } from "../options.ts";
 import type { GatewayAccess } from "./gateway-listener.ts";

@@ -3,8 +3,8 @@ import { isForeignError } from "../../protocol/replicated/state-machine-report.t
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { roughDuration } from "../../protocol/shared/rough-duration.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
-import { callSafely, warn as warnOnStandardError } from "../../shell/call-safely.ts";
-import { keptAdvice, loggedText, loggedTimer } from "../../telemetry/logged-text.ts";
+import { callSafely, warn as warnOnStandardError } from "../../shared/shell/call-safely.ts";
+import { keptAdvice, loggedText, loggedTimer } from "../../shared/telemetry/logged-text.ts";
 
 type Receiver = (report: ServerReport) => void;
 

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
+import type { OwnerGuard } from "../../operations/archive/owner-guard.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
-import { deferred } from "../../shell/deferred.ts";
-import type { OwnerGuard } from "../archive/owner-guard.ts";
+import { deferred } from "../../shared/shell/deferred.ts";
 import { limits } from "../limits.ts";
 import type { CheckedServerOptions } from "../options.ts";
 

@@ -1,12 +1,12 @@
 import { decodeKeptMessage, encodeKeptMessage } from "../../../generated/kept-state/codec.ts";
 import type { KeptLabel } from "../../../generated/kept-state/messages.ts";
-import type { KeptState, KeptStates } from "../../engine/consensus.ts";
+import type { KeptStateStatus } from "../../operations/monitoring/server-status.ts";
 import type { MemberCore } from "../../protocol/member/member-core.ts";
 import type { KeptChange, MemberState } from "../../protocol/member/member-events.ts";
 import { hasReached, positionOf } from "../../protocol/shared/history.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import type { KeptState, KeptStates } from "../../storage/engine/consensus.ts";
 import { WireError } from "../../wire/index.ts";
-import type { KeptStateStatus } from "../monitoring/server-status.ts";
 import type { CheckedServerOptions } from "../options.ts";
 
 interface Parts {

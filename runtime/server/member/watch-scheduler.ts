@@ -1,6 +1,6 @@
 import { WatchPacing } from "../../protocol/server/watches/watch-pacing.ts";
-import { Alarm } from "../../shell/alarm.ts";
-import { atEndOfTurn, inNextTurn } from "../../shell/next-turn.ts";
+import { Alarm } from "../../shared/shell/alarm.ts";
+import { atEndOfTurn, inNextTurn } from "../../shared/shell/next-turn.ts";
 import { limits } from "../limits.ts";
 
 /** What `WatchScheduler` needs of its server. */

@@ -1,7 +1,7 @@
 import { isVersion } from "../../protocol/replicated/machine-versions.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
-import { describe, withMethods } from "../../shell/check-options.ts";
+import { describe, withMethods } from "../../shared/shell/check-options.ts";
 
 /** Throws `InvalidArgumentError` unless the value can be a state machine. */
 export function checkStateMachine(name: string, value: unknown): void {

@@ -22,7 +22,7 @@ import type {
   PayloadEncoder,
 } from "../../protocol/shared/payload-codec.ts";
 import { UnusableResult } from "../../protocol/shared/refusal.ts";
-import { checkKeys } from "../../shell/check-options.ts";
+import { checkKeys } from "../../shared/shell/check-options.ts";
 import { withFormerRules } from "../../wire/stored-rules.ts";
 import { checkStateMachine } from "./check-state-machine.ts";
 

@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { EngineFigures } from "../../engine/consensus.ts";
-import { freeBytes } from "../../engine/data-directory.ts";
 import { DiskBudget, type DiskSizes, RATIO_MAX } from "../../protocol/server/disk-budget.ts";
-import { PLACEHOLDER_FILE } from "../../state/files/checkpoint-files.ts";
+import type { EngineFigures } from "../../storage/engine/consensus.ts";
+import { freeBytes } from "../../storage/engine/data-directory.ts";
+import { PLACEHOLDER_FILE } from "../../storage/state/files/checkpoint-files.ts";
 
 export interface SpaceOwner {
   sizes(): Omit<DiskSizes, "freeBytes">;

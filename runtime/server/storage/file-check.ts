@@ -7,8 +7,8 @@ import {
   DamagedFileError,
   isImmutable,
   openManifest,
-} from "../../state/files/checkpoint-files.ts";
-import { readStateNote, saveStateNote } from "../../state/files/state-notes.ts";
+} from "../../storage/state/files/checkpoint-files.ts";
+import { readStateNote, saveStateNote } from "../../storage/state/files/state-notes.ts";
 import { limits } from "../limits.ts";
 
 export interface FileCheckOptions {

@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { loadInspector } from "../watchdog/watchdog-thread.ts";
+import { loadInspector } from "../../operations/watchdog/watchdog-thread.ts";
 
 /** Programs delete secrets from their environment, or add to it, before they start the server. */
 const variablesAtImport = { ...process.env };

@@ -1,7 +1,7 @@
-import { EngineError } from "../../engine/consensus.ts";
 import { RAISE_HEAP } from "../../protocol/replicated/limits.ts";
-import { heapLimitBytes } from "../../shell/heap-gauge.ts";
-import { type CheckpointRef, openManifest } from "../../state/files/checkpoint-files.ts";
+import { heapLimitBytes } from "../../shared/shell/heap-gauge.ts";
+import { EngineError } from "../../storage/engine/consensus.ts";
+import { type CheckpointRef, openManifest } from "../../storage/state/files/checkpoint-files.ts";
 
 export interface MoveProgress {
   readonly to: "memory" | "disk";

@@ -1,12 +1,12 @@
 import { mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { EngineError, type SnapshotRef, type StateHome, UnavailableError } from "../../engine/consensus.ts";
-import { prepareDataDirectory, unusableDirectory } from "../../engine/data-directory.ts";
-import { keepFolder } from "../../engine/kept-files.ts";
 import type { MemberState } from "../../protocol/member/member-events.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
 import type { DiskBudget } from "../../protocol/server/disk-budget.ts";
 import { messageOf } from "../../protocol/shared/errors.ts";
+import { EngineError, type SnapshotRef, type StateHome, UnavailableError } from "../../storage/engine/consensus.ts";
+import { prepareDataDirectory, unusableDirectory } from "../../storage/engine/data-directory.ts";
+import { keepFolder } from "../../storage/engine/kept-files.ts";
 import {
   type CheckpointRef,
   type FoundCheckpoint,
@@ -18,11 +18,11 @@ import {
   refuseLink,
   removeDirectory,
   storeFault,
-} from "../../state/files/checkpoint-files.ts";
-import { lacksDescriptors } from "../../state/files/rocks-store.ts";
-import { checkpointOf, withRows } from "../../state/files/with-rows.ts";
-import { removeTemporaryStores, WorkingStore } from "../../state/files/working-store.ts";
-import { type StoredState, tableStorageOf } from "../../state/stored-state.ts";
+} from "../../storage/state/files/checkpoint-files.ts";
+import { lacksDescriptors } from "../../storage/state/files/rocks-store.ts";
+import { checkpointOf, withRows } from "../../storage/state/files/with-rows.ts";
+import { removeTemporaryStores, WorkingStore } from "../../storage/state/files/working-store.ts";
+import { type StoredState, tableStorageOf } from "../../storage/state/stored-state.ts";
 import { limits } from "../limits.ts";
 import { restoreSnapshot, type SnapshotView, viewBeside, viewBesideOfAnyVersion } from "../snapshots/snapshot.ts";
 import { DiskGauge, DiskSpace } from "./disk-space.ts";

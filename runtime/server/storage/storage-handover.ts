@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { StorageMarks } from "../../engine/consensus.ts";
 import type { MemberId } from "../../protocol/index.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
+import type { StorageMarks } from "../../storage/engine/consensus.ts";
 
 /** `tight`: good enough to keep the leadership, but not to take it. This margin keeps two members from taking turns. */
 export type StorageHealth = "good" | "tight" | "full" | "damaged";

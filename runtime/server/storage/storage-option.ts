@@ -1,9 +1,9 @@
-import type { ConsensusEngine } from "../../engine/consensus.ts";
 import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
-import { describe } from "../../shell/check-options.ts";
-import { loadBinding } from "../../state/files/rocks-binding.ts";
-import { tableStorageOf } from "../../state/stored-state.ts";
+import { describe } from "../../shared/shell/check-options.ts";
+import type { ConsensusEngine } from "../../storage/engine/consensus.ts";
+import { loadBinding } from "../../storage/state/files/rocks-binding.ts";
+import { tableStorageOf } from "../../storage/state/stored-state.ts";
 
 interface GivenStorage {
   readonly stateStorage?: unknown;

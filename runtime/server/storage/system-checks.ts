@@ -2,9 +2,9 @@ import { closeSync, openSync } from "node:fs";
 import { link, rm, writeFile } from "node:fs/promises";
 import { devNull } from "node:os";
 import { dirname, join } from "node:path";
-import { EngineError, type StateHome } from "../../engine/consensus.ts";
-import { unusableDirectory } from "../../engine/data-directory.ts";
-import { type FoundCheckpoint, findCheckpoints } from "../../state/files/checkpoint-files.ts";
+import { EngineError, type StateHome } from "../../storage/engine/consensus.ts";
+import { unusableDirectory } from "../../storage/engine/data-directory.ts";
+import { type FoundCheckpoint, findCheckpoints } from "../../storage/state/files/checkpoint-files.ts";
 
 /** The engine has not checked the data directory yet, so this fails as the engine would. */
 export function checkpointsBeforeStart({ directory }: StateHome): Promise<FoundCheckpoint[]> {

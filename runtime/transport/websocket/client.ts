@@ -6,8 +6,8 @@
 import { platformWebSocket } from "#platform-websocket";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
-import { checkKeys, describe, flag } from "../../shell/check-options.ts";
-import { leavesMachineInClearText } from "../../shell/clear-text.ts";
+import { checkKeys, describe, flag } from "../../shared/shell/check-options.ts";
+import { leavesMachineInClearText } from "../../shared/shell/clear-text.ts";
 import { limits } from "../limits.ts";
 import type { Transport } from "../transport.ts";
 import { parseWebSocketAddress } from "./address.ts";

@@ -1,4 +1,4 @@
-import { inMicrotask } from "../../shell/next-turn.ts";
+import { inMicrotask } from "../../shared/shell/next-turn.ts";
 import { limits } from "../limits.ts";
 import type { ClientConnection, ConnectionHandlers } from "../transport.ts";
 import { closeCodes, framesProtocol, pieceBytes, piecesProtocol, tokenProtocol } from "./subprotocol.ts";

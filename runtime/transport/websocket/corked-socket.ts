@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { atEndOfTurn } from "../../shell/next-turn.ts";
+import { atEndOfTurn } from "../../shared/shell/next-turn.ts";
 import type { SocketClass } from "./connection.ts";
 
 /**

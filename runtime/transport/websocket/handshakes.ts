@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
-import { connectionName } from "../../network/http-server.ts";
-import { Alarm } from "../../shell/alarm.ts";
+import { Alarm } from "../../shared/shell/alarm.ts";
 import { limits } from "../limits.ts";
+import { connectionName } from "../network/http-server.ts";
 import { limits as socketLimits } from "../sockets/limits.ts";
 
 interface Handshake {

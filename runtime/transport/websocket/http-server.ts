@@ -1,10 +1,10 @@
 import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
-import { isPassingAcceptError, listenOn } from "../../network/listen.ts";
-import { addressInUse } from "../../network/listen-error.ts";
-import { requestPath } from "../../network/request-path.ts";
-import { inMicrotask, nextTurn } from "../../shell/next-turn.ts";
+import { inMicrotask, nextTurn } from "../../shared/shell/next-turn.ts";
 import { limits } from "../limits.ts";
+import { isPassingAcceptError, listenOn } from "../network/listen.ts";
+import { addressInUse } from "../network/listen-error.ts";
+import { requestPath } from "../network/request-path.ts";
 import type { Listener, ListenerHandlers } from "../transport.ts";
 import { answer, ignoreErrors, type ListenerSettings, takenByAnother, WebSocketListener } from "./listener.ts";
 import { formatListeningAddress, parseListeningAddress } from "./listening-address.ts";

@@ -1,5 +1,5 @@
-import { formatTcpAddress, parseTcpAddress, type TcpAddress } from "../../network/tcp-address.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
+import { formatTcpAddress, parseTcpAddress, type TcpAddress } from "../network/tcp-address.ts";
 
 /** The parts of `ws://HOST:PORT/PATH` for a server. */
 export interface ListeningAddress extends TcpAddress {

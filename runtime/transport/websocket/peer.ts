@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
 import { Fifo } from "../../protocol/collections/fifo.ts";
-import { atEndOfTurn, inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
+import { atEndOfTurn, inMicrotask, inNextTurn } from "../../shared/shell/next-turn.ts";
 import { ByteQueue } from "../../wire/stream/byte-queue.ts";
 import { limits } from "../limits.ts";
 import { limits as socketLimits } from "../sockets/limits.ts";

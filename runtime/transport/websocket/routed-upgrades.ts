@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
-import { strayProblem } from "../../access/exposure.ts";
-import { addressInUse } from "../../network/listen-error.ts";
+import { strayProblem } from "../../security/access/exposure.ts";
+import { addressInUse } from "../network/listen-error.ts";
 import type { Listener, ListenerHandlers } from "../transport.ts";
 import { answer, ignoreErrors, type ListenerSettings, WebSocketListener } from "./listener.ts";
 import { formatListeningAddress, parseListeningAddress } from "./listening-address.ts";

@@ -1,5 +1,5 @@
 import { messageOf } from "../../protocol/shared/errors.ts";
-import { encodeZ85 } from "../../security/z85.ts";
+import { encodeZ85 } from "../../security/keys/z85.ts";
 import type { ClientIdentity } from "../transport.ts";
 import type { ZeromqRouter } from "./package.ts";
 import { loadZeromq } from "./package.ts";

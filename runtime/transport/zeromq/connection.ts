@@ -1,10 +1,10 @@
 import { isIP } from "node:net";
-import type { TcpAddress } from "../../network/tcp-address.ts";
-import { formatTcpAddress } from "../../network/tcp-address.ts";
 import { messageOf } from "../../protocol/shared/errors.ts";
-import { inMicrotask } from "../../shell/next-turn.ts";
+import { inMicrotask } from "../../shared/shell/next-turn.ts";
 import { type DialAttempt, hostAddresses } from "../host-addresses.ts";
 import { limits } from "../limits.ts";
+import type { TcpAddress } from "../network/tcp-address.ts";
+import { formatTcpAddress } from "../network/tcp-address.ts";
 import type { ClientConnection, ConnectionHandlers } from "../transport.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import { Linger } from "./linger.ts";

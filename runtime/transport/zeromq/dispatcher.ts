@@ -1,5 +1,5 @@
 import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
-import { inNextTurn, nextTurn } from "../../shell/next-turn.ts";
+import { inNextTurn, nextTurn } from "../../shared/shell/next-turn.ts";
 import type { Linger } from "./linger.ts";
 import type { Outbox } from "./outbox.ts";
 import type { FrameSocket } from "./socket.ts";

@@ -1,7 +1,7 @@
-import { parseTcpAddress, type TcpAddress } from "../../network/tcp-address.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
-import { type CurveOptions, checkCurveOptions, clientKeysOf, serverKeyFor } from "../../security/curve-options.ts";
+import { type CurveOptions, checkCurveOptions, clientKeysOf, serverKeyFor } from "../../security/keys/curve-options.ts";
 import { limits } from "../limits.ts";
+import { parseTcpAddress, type TcpAddress } from "../network/tcp-address.ts";
 import type { Transport } from "../transport.ts";
 import { ZeromqConnection } from "./connection.ts";
 import { listenZeromq } from "./listener.ts";

@@ -1,4 +1,4 @@
-import { withTimeout } from "../../shell/with-timeout.ts";
+import { withTimeout } from "../../shared/shell/with-timeout.ts";
 
 /** The time that closing something may still take, for all of its steps together. */
 export class Linger {

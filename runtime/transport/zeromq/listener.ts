@@ -1,8 +1,8 @@
-import { listenError } from "../../network/listen-error.ts";
-import type { TcpAddress } from "../../network/tcp-address.ts";
-import { resolveTcpAddress } from "../../network/tcp-address.ts";
-import { inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
+import { inMicrotask, inNextTurn } from "../../shared/shell/next-turn.ts";
 import { limits } from "../limits.ts";
+import { listenError } from "../network/listen-error.ts";
+import type { TcpAddress } from "../network/tcp-address.ts";
+import { resolveTcpAddress } from "../network/tcp-address.ts";
 import type { ClientIdentity, Listener, ListenerHandlers, RoutingId, SendQueue } from "../transport.ts";
 import { type OpenAdmission, openAdmission } from "./authenticator.ts";
 import { Dispatcher } from "./dispatcher.ts";

@@ -3,7 +3,7 @@
  * has no closed socket left to take. On a busy machine that thread may not run for many milliseconds, so new sockets
  * wait in a queue, and share one asynchronous wait.
  */
-import { nextTurn } from "../../shell/next-turn.ts";
+import { nextTurn } from "../../shared/shell/next-turn.ts";
 import { type Doorbell, withDoorbell } from "./doorbell.ts";
 import { loadZeromq, type ZeromqSocket } from "./package.ts";
 import { watchEvents } from "./socket-events.ts";

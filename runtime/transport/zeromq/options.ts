@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { encodeClientMessage, encodeServerMessage } from "../../../generated/protocol/codec.ts";
 import { limits as clientSessionLimits } from "../../protocol/client/limits.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
-import type { CurveSettings } from "../../security/curve-options.ts";
+import type { CurveSettings } from "../../security/keys/curve-options.ts";
 import { limits } from "../limits.ts";
 import type { ZeromqSocketOptions } from "./package.ts";
 import type { Waiting } from "./socket.ts";

@@ -1,5 +1,5 @@
-import { optionalPackage, requireInstalled } from "../../shell/optional-package.ts";
-import { refuseWorkerThread } from "../../shell/zeromq-thread.ts";
+import { optionalPackage, requireInstalled } from "../../shared/shell/optional-package.ts";
+import { refuseWorkerThread } from "../../shared/shell/zeromq-thread.ts";
 
 /** The part of a CLIENT or SERVER socket of the `zeromq` package that is used here. */
 export interface ZeromqSocket {

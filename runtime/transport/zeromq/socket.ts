@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { nextBackoffMs } from "../../protocol/shared/doubling.ts";
-import { nextTurn } from "../../shell/next-turn.ts";
+import { nextTurn } from "../../shared/shell/next-turn.ts";
 import type { RoutingId } from "../transport.ts";
 import type { Doorbell } from "./doorbell.ts";
 import { closeSocket, type OpenedSocket, openWithDoorbell } from "./opening.ts";

@@ -1,8 +1,8 @@
 import { isIPv6, type LookupFunction } from "node:net";
-import type { TcpAddress } from "../../network/tcp-address.ts";
 import { limits as sharedLimits } from "../../protocol/shared/limits.ts";
-import { withTimeout } from "../../shell/with-timeout.ts";
+import { withTimeout } from "../../shared/shell/with-timeout.ts";
 import { type DialAttempt, type HostAddresses, hostAddresses } from "../host-addresses.ts";
+import type { TcpAddress } from "../network/tcp-address.ts";
 import type { ClientConnection, ConnectionHandlers } from "../transport.ts";
 import { connectDirectly } from "./direct-io.ts";
 import { type ZmtpSettings, ZmtpSocket } from "./socket.ts";

@@ -1,8 +1,8 @@
-import { parseTcpAddress } from "../../network/tcp-address.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { type CurveOptions, serverKeyFor } from "../../security/curve-options.ts";
-import { flag } from "../../shell/check-options.ts";
+import { type CurveOptions, serverKeyFor } from "../../security/keys/curve-options.ts";
+import { flag } from "../../shared/shell/check-options.ts";
 import { limits } from "../limits.ts";
+import { parseTcpAddress } from "../network/tcp-address.ts";
 import type { Transport } from "../transport.ts";
 import { ZmtpConnection } from "./connection.ts";
 import { Curve } from "./curve/index.ts";

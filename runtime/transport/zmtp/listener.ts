@@ -1,10 +1,10 @@
 import { createServer, type Server, type Socket } from "node:net";
-import { isPassingAcceptError, listenOn } from "../../network/listen.ts";
-import { clientConnectionsMax } from "../../network/peer-heap.ts";
-import { formatTcpAddress, type TcpAddress } from "../../network/tcp-address.ts";
-import type { ClientKeys } from "../../security/client-keys.ts";
-import { inMicrotask } from "../../shell/next-turn.ts";
+import type { ClientKeys } from "../../security/keys/client-keys.ts";
+import { inMicrotask } from "../../shared/shell/next-turn.ts";
 import { loadOf } from "../listener-load.ts";
+import { isPassingAcceptError, listenOn } from "../network/listen.ts";
+import { clientConnectionsMax } from "../network/peer-heap.ts";
+import { formatTcpAddress, type TcpAddress } from "../network/tcp-address.ts";
 import { limits as socketLimits } from "../sockets/limits.ts";
 import type { Listener, ListenerHandlers, ListenerLoad, RoutingId, SendQueue } from "../transport.ts";
 import { socketOptions } from "./connection.ts";

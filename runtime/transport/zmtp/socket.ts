@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
-import { Alarm } from "../../shell/alarm.ts";
-import { atEndOfTurn, inMicrotask, inNextTurn } from "../../shell/next-turn.ts";
+import { Alarm } from "../../shared/shell/alarm.ts";
+import { atEndOfTurn, inMicrotask, inNextTurn } from "../../shared/shell/next-turn.ts";
 import { limits } from "../limits.ts";
 import { limits as socketLimits } from "../sockets/limits.ts";
 import { ReadingTurns } from "../sockets/reading-turns.ts";

@@ -7,7 +7,7 @@ import { versionsOf } from "../../../runtime/protocol/replicated/machine-version
 import { type Migrator, migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import { type AppliedEntry, ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { restoreSnapshot, snapshotChunks, viewBeside, viewOf } from "../../../runtime/server/snapshots/snapshot.ts";
-import { StoredState } from "../../../runtime/state/stored-state.ts";
+import { StoredState } from "../../../runtime/storage/state/stored-state.ts";
 import { HeapStore, spillingOptions } from "../../support/heap-store.ts";
 import { ROW_COUNT } from "../shelf.ts";
 

@@ -1,6 +1,6 @@
 /** Runs `hawser restore`, and kills itself just before or after the engine stores the snapshot. */
-import { EtcdEngine } from "../../../runtime/engine/etcd/etcd-engine.ts";
-import { SingleMemberEngine } from "../../../runtime/engine/single-member-engine.ts";
+import { EtcdEngine } from "../../../runtime/storage/engine/etcd/etcd-engine.ts";
+import { SingleMemberEngine } from "../../../runtime/storage/engine/single-member-engine.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 
 const [moment, ...args] = process.argv.slice(2);

@@ -8,9 +8,9 @@ import {
   isInGap,
   readablePair,
   readablePairs,
-} from "../../../runtime/server/backup/salvage/readable-pairs.ts";
-import { openRocksStore } from "../../../runtime/state/files/rocks-store.ts";
-import { compareKeys, type Key } from "../../../runtime/state/tree.ts";
+} from "../../../runtime/operations/backup/salvage/readable-pairs.ts";
+import { openRocksStore } from "../../../runtime/storage/state/files/rocks-store.ts";
+import { compareKeys, type Key } from "../../../runtime/storage/state/tree.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { tries } from "../../support/effort.ts";
 

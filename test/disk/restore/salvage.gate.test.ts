@@ -3,9 +3,9 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { join } from "node:path";
 import { limits, type ServerOptions } from "hawser/server";
 import { expect, test } from "vitest";
-import { SnapshotFiles } from "../../../runtime/engine/etcd/snapshots/snapshot-files.ts";
-import { openDirectorySource } from "../../../runtime/engine/inspection/index.ts";
-import { deferred } from "../../../runtime/shell/deferred.ts";
+import { deferred } from "../../../runtime/shared/shell/deferred.ts";
+import { SnapshotFiles } from "../../../runtime/storage/engine/etcd/snapshots/snapshot-files.ts";
+import { openDirectorySource } from "../../../runtime/storage/engine/inspection/index.ts";
 import { copyStore } from "../../support/copy-store.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { runHawser } from "../../support/run-hawser.ts";

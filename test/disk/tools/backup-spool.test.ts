@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { spooled } from "../../../runtime/server/backup/spool.ts";
+import { spooled } from "../../../runtime/operations/backup/spool.ts";
 import { until } from "../../support/until.ts";
 
 const FRAMES = Array.from({ length: 60 }, (_, number) => Buffer.alloc(1 + ((number * 37) % 100), number));

@@ -1,6 +1,6 @@
 import { Writable } from "node:stream";
 import { expect, test } from "vitest";
-import { watchdogThread } from "../../../runtime/server/watchdog/watchdog-thread.ts";
+import { watchdogThread } from "../../../runtime/operations/watchdog/watchdog-thread.ts";
 import { newWatchedMember } from "../../support/watched-member.ts";
 
 /** Makes a call that can be interrupted. `onInterruption` runs just before the termination. */

@@ -1,8 +1,8 @@
 /** Does what the watchdog's thread does to a call that may still succeed, again and again. */
 import { parentPort, workerData } from "node:worker_threads";
-import { findHandlerLine } from "../../../runtime/server/watchdog/thread/handler-line.ts";
-import { MainThread } from "../../../runtime/server/watchdog/thread/main-thread.ts";
-import { ENTRIES } from "../../../runtime/server/watchdog/watchdog-thread.ts";
+import { findHandlerLine } from "../../../runtime/operations/watchdog/thread/handler-line.ts";
+import { MainThread } from "../../../runtime/operations/watchdog/thread/main-thread.ts";
+import { ENTRIES } from "../../../runtime/operations/watchdog/watchdog-thread.ts";
 
 const main = new MainThread(ENTRIES);
 // A session does not keep a thread alive.

@@ -6,7 +6,7 @@ import { webSocket } from "hawser/transport/websocket";
 import { webSocketServer } from "hawser/transport/websocket/server";
 import { expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
-import { generateKeyPair } from "../../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../../runtime/security/keys/key-pair.ts";
 import { until } from "../../support/until.ts";
 import { useLimits } from "../../support/use-limits.ts";
 import { api } from "../generated/http.ts";

@@ -14,7 +14,7 @@ import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import { encodeChunk } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import { callerText } from "../../../runtime/protocol/shared/caller-context.ts";
-import { generateKeyPair } from "../../../runtime/security/key-pair.ts";
+import { generateKeyPair } from "../../../runtime/security/keys/key-pair.ts";
 import { buildService } from "../../support/build-service.ts";
 import { newDirectory } from "../../support/directories.ts";
 import { SharedLog } from "../../support/shared-log.ts";

@@ -7,7 +7,7 @@ import { ClaimMapping } from "../../../runtime/run/jwt/claim-mapping.ts";
 import { parseProviders } from "../../../runtime/run/jwt/providers.ts";
 import { parseRequirements, unmetRequirement } from "../../../runtime/run/jwt/requirements.ts";
 import { parseSigningKeys } from "../../../runtime/run/jwt/signing-keys.ts";
-import { encodeZ85 } from "../../../runtime/security/z85.ts";
+import { encodeZ85 } from "../../../runtime/security/keys/z85.ts";
 import { definition } from "./generated/service.ts";
 import { jwks, Signer } from "./stage.ts";
 

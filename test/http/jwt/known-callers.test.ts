@@ -1,8 +1,8 @@
 /** What the API remembers of a JWT must never admit or misname a caller. */
 import { service } from "hawser/service";
 import { expect, test } from "vitest";
-import { Gate } from "../../../runtime/access/gate.ts";
-import { DerivedCallers } from "../../../runtime/http/callers/derived-callers.ts";
+import { Gate } from "../../../runtime/security/access/gate.ts";
+import { DerivedCallers } from "../../../runtime/service/http/callers/derived-callers.ts";
 import { useLimits } from "../../support/use-limits.ts";
 import { definition } from "./generated/service.ts";
 import { fileWith, Signer, startMirror } from "./stage.ts";

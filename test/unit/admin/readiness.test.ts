@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { readinessOf } from "../../../runtime/admin/readiness.ts";
-import { type ProblemFacts, problemsOf } from "../../../runtime/server/monitoring/problems.ts";
+import { readinessOf } from "../../../runtime/operations/admin/readiness.ts";
+import { type ProblemFacts, problemsOf } from "../../../runtime/operations/monitoring/problems.ts";
 
 const following: ProblemFacts = {
   nowUnixMs: 0,

@@ -12,7 +12,7 @@ import { ServiceTime } from "../../../runtime/protocol/member/service-time.ts";
 import { versionsOf } from "../../../runtime/protocol/replicated/machine-versions.ts";
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { ServerEndpoint } from "../../../runtime/protocol/server/server-endpoint.ts";
-import { testSeed } from "../../../runtime/testing/test-seed.ts";
+import { testSeed } from "../../../runtime/service/testing/test-seed.ts";
 
 test("what a leadership left behind goes nowhere, and nobody is told of it", () => {
   const stage = new Stage();

@@ -5,7 +5,7 @@ import { KeyRewriting } from "../../../runtime/protocol/replicated/keys/key-rewr
 import { limits } from "../../../runtime/protocol/replicated/limits.ts";
 import { MIGRATOR, type Transcoding } from "../../../runtime/protocol/replicated/migrator.ts";
 import { ServiceState } from "../../../runtime/protocol/replicated/service-state.ts";
-import { StoredState } from "../../../runtime/state/stored-state.ts";
+import { StoredState } from "../../../runtime/storage/state/stored-state.ts";
 import { spillingOptions } from "../../support/heap-store.ts";
 
 /** An answer has as many bytes as its version says. */

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { Credentials } from "../../../runtime/run/credentials.ts";
 import type { Settings } from "../../../runtime/run/settings.ts";
-import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
-import { generateKeyPair } from "../../../runtime/security/key-pair.ts";
+import { writeKeyFiles } from "../../../runtime/security/keys/key-file-writing.ts";
+import { generateKeyPair } from "../../../runtime/security/keys/key-pair.ts";
 
 /** The credentials of a server whose directory of clients has the keys of ann and bob. */
 function start() {

@@ -15,11 +15,11 @@ import { join } from "node:path";
 import { inspect } from "node:util";
 import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { publicCertificate, secretCertificate } from "../../../runtime/security/certificate.ts";
-import { readKeyPair, readPublicKey, readPublicKeys } from "../../../runtime/security/index.ts";
-import { writeKeyFiles } from "../../../runtime/security/key-file-writing.ts";
-import { generateKeyPair, keyPairOf } from "../../../runtime/security/key-pair.ts";
-import { isExposed } from "../../../runtime/security/secret-file.ts";
+import { publicCertificate, secretCertificate } from "../../../runtime/security/keys/certificate.ts";
+import { readKeyPair, readPublicKey, readPublicKeys } from "../../../runtime/security/keys/index.ts";
+import { writeKeyFiles } from "../../../runtime/security/keys/key-file-writing.ts";
+import { generateKeyPair, keyPairOf } from "../../../runtime/security/keys/key-pair.ts";
+import { isExposed } from "../../../runtime/security/keys/secret-file.ts";
 import { tries } from "../../support/effort.ts";
 import { sampleSecretKeys } from "../../support/sample-secrets.ts";
 

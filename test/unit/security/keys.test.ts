@@ -5,10 +5,10 @@ import {
   checkCurveOptions,
   clientKeysOf,
   serverKeyFor,
-} from "../../../runtime/security/curve-options.ts";
-import { keyPairFromEnvironment } from "../../../runtime/security/index.ts";
-import { generateKeyPair, keyPairOf, publicKeyOf } from "../../../runtime/security/key-pair.ts";
-import { decodeZ85, encodeZ85 } from "../../../runtime/security/z85.ts";
+} from "../../../runtime/security/keys/curve-options.ts";
+import { keyPairFromEnvironment } from "../../../runtime/security/keys/index.ts";
+import { generateKeyPair, keyPairOf, publicKeyOf } from "../../../runtime/security/keys/key-pair.ts";
+import { decodeZ85, encodeZ85 } from "../../../runtime/security/keys/z85.ts";
 import { loadSodium } from "../../../runtime/transport/zmtp/curve/sodium.ts";
 
 const invalid = (message: string | RegExp) =>

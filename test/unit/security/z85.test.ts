@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { decodeZ85, encodeZ85 } from "../../../runtime/security/z85.ts";
+import { decodeZ85, encodeZ85 } from "../../../runtime/security/keys/z85.ts";
 import { tries } from "../../support/effort.ts";
 
 test("the example of RFC 32", () => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { checkExposure } from "../../../runtime/access/exposure.ts";
 import { InvalidArgumentError } from "../../../runtime/protocol/shared/errors.ts";
+import { checkExposure } from "../../../runtime/security/access/exposure.ts";
 import { createMemoryTransport } from "../../../runtime/transport/memory.ts";
 
 const open = { ...createMemoryTransport(), authenticatesClients: false };

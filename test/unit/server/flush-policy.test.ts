@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { FlushPolicy } from "../../../runtime/engine/lmdb/flush-policy.ts";
+import { FlushPolicy } from "../../../runtime/storage/engine/lmdb/flush-policy.ts";
 
 describe("the event loop flushes", () => {
   /** Flushes that follow each other at once. Returns whether each was on the event loop. */

@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { collectGarbage, lastCollection } from "../../../runtime/shell/heap-gauge.ts";
+import { collectGarbage, lastCollection } from "../../../runtime/shared/shell/heap-gauge.ts";
 import { sourceFlags } from "../../support/node-flags.ts";
 import { until } from "../../support/until.ts";
 
-const gauge = new URL("../../../runtime/shell/heap-gauge.ts", import.meta.url).href;
+const gauge = new URL("../../../runtime/shared/shell/heap-gauge.ts", import.meta.url).href;
 
 test.each<[string, string[], string, string]>([
   ["the command line, which overrides NODE_OPTIONS", ["--max_old_space_size=512"], "--max-old-space-size=500", ""],

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { SharedTimeout } from "../../../runtime/shell/shared-timeout.ts";
+import { SharedTimeout } from "../../../runtime/shared/shell/shared-timeout.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SpaceWatch } from "../../../runtime/engine/lmdb/space-watch.ts";
+import { SpaceWatch } from "../../../runtime/storage/engine/lmdb/space-watch.ts";
 
 const MiB = 2 ** 20;
 

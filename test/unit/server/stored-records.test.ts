@@ -1,7 +1,7 @@
 import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
 import { encodeStoreMessage } from "../../../generated/log/codec.ts";
-import { decodeEntry, decodeLeader, encodeEntry } from "../../../runtime/engine/stored-records.ts";
+import { decodeEntry, decodeLeader, encodeEntry } from "../../../runtime/storage/engine/stored-records.ts";
 
 test("a resignation is read whichever version of Node has written it", () => {
   const read = (checksum: number, memberId?: string) =>

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { limits } from "../../../runtime/server/limits.ts";
 import { WatchScheduler } from "../../../runtime/server/member/watch-scheduler.ts";
-import { inNextTurn } from "../../../runtime/shell/next-turn.ts";
+import { inNextTurn } from "../../../runtime/shared/shell/next-turn.ts";
 
 /** The share of the time that endless work for watches gets. `stepMs` gives the length of each step. */
 async function shareOfWatches(

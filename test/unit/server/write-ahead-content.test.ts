@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { WriteAheadContent } from "../../../runtime/engine/lmdb/write-ahead-content.ts";
-import { DamagedRecordError, summed } from "../../../runtime/engine/stored-records.ts";
+import { WriteAheadContent } from "../../../runtime/storage/engine/lmdb/write-ahead-content.ts";
+import { DamagedRecordError, summed } from "../../../runtime/storage/engine/stored-records.ts";
 
 // A sector has 512 bytes. The records lie across several of them, so that some begin or end close to a border.
 

@@ -1,11 +1,11 @@
 import { encodeLogMessage } from "../../../generated/log/codec.ts";
-import type * as names from "../../../runtime/server/watchdog/call-names.ts";
+import type * as names from "../../../runtime/operations/watchdog/call-names.ts";
 import type { Parser } from "../parser-targets.ts";
 
 export const parsers: readonly Parser<typeof names>[] = [
   {
     name: "call-names",
-    module: "runtime/server/watchdog/call-names.ts",
+    module: "runtime/operations/watchdog/call-names.ts",
     seeds: ["commands.Pay@12.34.56", "migrations.add%0020tax@1.9007199254740991.1"],
     dictionary: ["@", ".", "%d800", "%0041"],
     run({ parseCallName }, input) {

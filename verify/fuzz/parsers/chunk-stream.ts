@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import * as stream from "../../../runtime/engine/etcd/snapshots/chunk-stream.ts";
+import * as stream from "../../../runtime/storage/engine/etcd/snapshots/chunk-stream.ts";
 import type { Parser } from "../parser-targets.ts";
 
 const framed = (chunks: readonly Uint8Array[]) =>
@@ -7,7 +7,7 @@ const framed = (chunks: readonly Uint8Array[]) =>
 
 const chunks: Parser<typeof stream> = {
   name: "snapshot.chunks",
-  module: "runtime/engine/etcd/snapshots/chunk-stream.ts",
+  module: "runtime/storage/engine/etcd/snapshots/chunk-stream.ts",
   seeds: [framed(["first", "second", ""].map((text) => Buffer.from(text)))],
   run({ ChunkReader }, input) {
     const accepted = framed([...new ChunkReader().read(input)]);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type * as cron from "../../../runtime/service/system/cron.ts";
+import type * as cron from "../../../runtime/service/machine/system/cron.ts";
 import type { Parser } from "../parser-targets.ts";
 
 const HOUR_MS = 3_600_000;
@@ -13,7 +13,7 @@ const periods = [
 
 const expression: Parser<typeof cron> = {
   name: "text.cron",
-  module: "runtime/service/system/cron.ts",
+  module: "runtime/service/machine/system/cron.ts",
   seeds: [
     "30 2 * * *",
     "*/15 * * * * *",

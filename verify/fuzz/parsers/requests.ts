@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import type * as visitor from "../../../runtime/access/visitor.ts";
-import type * as batchBodies from "../../../runtime/http/calls/batch-bodies.ts";
-import type * as urlFields from "../../../runtime/http/messages/url-fields.ts";
-import type * as headers from "../../../runtime/http/requests/headers.ts";
-import type * as routes from "../../../runtime/http/requests/routes.ts";
+import type * as visitor from "../../../runtime/security/access/visitor.ts";
+import type * as batchBodies from "../../../runtime/service/http/calls/batch-bodies.ts";
+import type * as urlFields from "../../../runtime/service/http/messages/url-fields.ts";
+import type * as headers from "../../../runtime/service/http/requests/headers.ts";
+import type * as routes from "../../../runtime/service/http/requests/routes.ts";
 import type { Parser } from "../parser-targets.ts";
 
 /** Node gives the bytes of a request's head as Latin-1. */
@@ -12,7 +12,7 @@ const isProblem = (error: Error): boolean => error.constructor.name === "Problem
 
 const key: Parser<typeof headers> = {
   name: "http.key",
-  module: "runtime/http/requests/headers.ts",
+  module: "runtime/service/http/requests/headers.ts",
   seeds: ["8e03978e", '"a \\"b\\" \\\\"'],
   dictionary: ['"', "\\", ", "],
   run: ({ idempotencyKeyOf }, input) => assert.match(idempotencyKeyOf(textOf(input)) ?? "", /^[ -~]{1,255}$/),
@@ -21,7 +21,7 @@ const key: Parser<typeof headers> = {
 
 const mediaTypes: Parser<typeof headers> = {
   name: "http.media-types",
-  module: "runtime/http/requests/headers.ts",
+  module: "runtime/service/http/requests/headers.ts",
   seeds: ['application/json; charset="utf-8"', "text/html, application/*;q=0.5, application/octet-stream"],
   dictionary: [";", ",", "q=", "*/*", "charset="],
   run({ formatOfAnswer, formatOfBody }, input) {
@@ -33,7 +33,7 @@ const mediaTypes: Parser<typeof headers> = {
 
 const target: Parser<typeof routes> = {
   name: "http.target",
-  module: "runtime/http/requests/routes.ts",
+  module: "runtime/service/http/requests/routes.ts",
   seeds: ["/api/work/Job?waitMs=5&a=%C3%A9+b", "/api/work/Job/12/3/done", "/api/work/v2/Job"],
   dictionary: ["/", "?", "&", "=", "%", "0", "9007199254740993", "failed", "openapi.json"],
   run({ Routes, parametersOf }, input) {
@@ -51,7 +51,7 @@ const target: Parser<typeof routes> = {
 
 const fields: Parser<typeof urlFields> = {
   name: "http.url-fields",
-  module: "runtime/http/messages/url-fields.ts",
+  module: "runtime/service/http/messages/url-fields.ts",
   seeds: ["?item=a&limit=5&names[]=a&names[]=b", '?names=["a"]&sizes=1&sizes=2'],
   dictionary: ["&", "=", "[]", "names", "sizes", "item", "null", "__proto__", "%5B"],
   run({ fieldsOfUrl }, input) {
@@ -69,7 +69,7 @@ const fields: Parser<typeof urlFields> = {
 
 const batches: Parser<typeof batchBodies> = {
   name: "http.batches",
-  module: "runtime/http/calls/batch-bodies.ts",
+  module: "runtime/service/http/calls/batch-bodies.ts",
   seeds: [
     '{"commands":[{"command":{"type":"Add","n":1},"idempotencyKey":"k"},{"frame":"01fF"}]}',
     '{"reports":[{"workId":1,"attempt":2,"result":{}},{"workId":9007199254740991,"attempt":1,"problem":"x"}]}',
@@ -111,7 +111,7 @@ const batches: Parser<typeof batchBodies> = {
 
 const forwarded: Parser<typeof visitor> = {
   name: "http.forwarded",
-  module: "runtime/access/visitor.ts",
+  module: "runtime/security/access/visitor.ts",
   seeds: ["192.0.2.7:50001", " [2001:DB8::7%eth0]:50001", "::ffff:192.0.2.7"],
   dictionary: [":", "::", "[", "]", "%", "."],
   run({ parseForwardedAddress }, input) {

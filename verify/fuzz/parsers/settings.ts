@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rootCertificates } from "node:tls";
 import type * as variables from "../../../runtime/run/variables.ts";
-import type * as tlsPair from "../../../runtime/security/tls-pair.ts";
+import type * as tlsPair from "../../../runtime/security/keys/tls-pair.ts";
 import type { Parser } from "../parser-targets.ts";
 
 const variableName: Parser<typeof variables> = {
@@ -20,7 +20,7 @@ const variableName: Parser<typeof variables> = {
 
 const certificates: Parser<typeof tlsPair> = {
   name: "settings.certificates",
-  module: "runtime/security/tls-pair.ts",
+  module: "runtime/security/keys/tls-pair.ts",
   seeds: [rootCertificates[0] ?? "", "-----BEGIN PRIVATE KEY-----\n"],
   dictionary: ["-----BEGIN ", "CERTIFICATE-----\n", "ENCRYPTED", "\uFEFF"],
   run: ({ parseTlsPair }, input) => void parseTlsPair([input, "the chain"], [input, "the key"]),

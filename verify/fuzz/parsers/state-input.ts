@@ -6,7 +6,7 @@ import { recordsIn } from "../../../cli/state/csv/records.ts";
 import type * as rows from "../../../cli/state/csv/row-reader.ts";
 import type * as json from "../../../cli/state/import-json.ts";
 import type { TableShape } from "../../../cli/state/table-shape.ts";
-import type { AnnotatedShape } from "../../../runtime/service/inspection/row-shapes.ts";
+import type { AnnotatedShape } from "../../../runtime/service/machine/inspection/row-shapes.ts";
 import type { Parser } from "../parser-targets.ts";
 
 const instant: AnnotatedShape = { kind: "integer", min: 0, max: 2 ** 52, time: { unit: "ms" } };

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type * as traceparent from "../../../runtime/http/requests/traceparent.ts";
+import type * as traceparent from "../../../runtime/service/http/requests/traceparent.ts";
 import type { Parser } from "../parser-targets.ts";
 
 const header: Parser<typeof traceparent> = {
   name: "http.traceparent",
-  module: "runtime/http/requests/traceparent.ts",
+  module: "runtime/service/http/requests/traceparent.ts",
   seeds: [`00-${"ab".repeat(16)}-${"cd".repeat(8)}-01`, `01-${"00".repeat(16)}-${"cd".repeat(8)}-00-more`],
   dictionary: ["-", "ff", "00"],
   run({ parseTraceparent }, input) {

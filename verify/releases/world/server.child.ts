@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { inspect } from "node:util";
 import type { StartedService } from "hawser";
-import type { ConsensusEngine } from "../../../runtime/engine/consensus.ts";
+import type { ConsensusEngine } from "../../../runtime/storage/engine/consensus.ts";
 import { importFrom } from "../service/import-from.ts";
 import { loadHawser, programOf } from "./program.ts";
 import type { Order, Reply, StartOrder } from "./server-process.ts";
@@ -39,8 +39,8 @@ async function start(order: StartOrder): Promise<void> {
 
 /** The engine is made from the settings, so the fault is injected into its class. */
 async function setSnapshotFault({ sources, settings, code }: StartOrder): Promise<void> {
-  type Module = typeof import("../../../runtime/engine/lmdb/index.ts");
-  const { lmdbEngine } = await importFrom<Module>(sources, "runtime/engine/lmdb/index.ts");
+  type Module = typeof import("../../../runtime/storage/engine/lmdb/index.ts");
+  const { lmdbEngine } = await importFrom<Module>(sources, "runtime/storage/engine/lmdb/index.ts");
   const engines: ConsensusEngine = Object.getPrototypeOf(lmdbEngine({ directory: settings.data }));
   saveSnapshot ??= engines.saveSnapshot;
   engines.saveSnapshot = code.failsSnapshots ? () => Promise.reject(new Error("an injected fault")) : saveSnapshot;

@@ -1,12 +1,12 @@
 import type { ClientMessage } from "../../../generated/protocol/messages.ts";
-import { AccessReviews } from "../../../runtime/access/access-reviews.ts";
-import { proofs } from "../../../runtime/access/admission.ts";
-import { GatedConnections } from "../../../runtime/access/connections.ts";
-import { type Finding, Gate } from "../../../runtime/access/gate.ts";
 import { limits } from "../../../runtime/limits.ts";
 import type { EntryChanges } from "../../../runtime/protocol/replicated/entry-changes.ts";
 import type { Guard } from "../../../runtime/protocol/replicated/state-machine.ts";
 import type { AuthorizationRequest, Decision } from "../../../runtime/protocol/server/authorization.ts";
+import { AccessReviews } from "../../../runtime/security/access/access-reviews.ts";
+import { proofs } from "../../../runtime/security/access/admission.ts";
+import { GatedConnections } from "../../../runtime/security/access/connections.ts";
+import { type Finding, Gate } from "../../../runtime/security/access/gate.ts";
 import type { MemberEndpoint, MemberProcess } from "../member-process.ts";
 import type { Link } from "../network.ts";
 import { check } from "../violation.ts";

@@ -1,9 +1,9 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { ClientMessage, ServerMessage } from "../../../generated/protocol/messages.ts";
-import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import { hasKeyClaims } from "../../../runtime/protocol/replicated/format-features.ts";
 import { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { RequestError } from "../../../runtime/protocol/shared/errors.ts";
+import { readLogEntry } from "../../../runtime/storage/engine/log-reading.ts";
 import type { MemberProcess } from "../member-process.ts";
 import type { Link } from "../network.ts";
 import type { SessionOracle } from "../simulation.ts";

@@ -1,4 +1,4 @@
-import { type Service, service } from "../../../runtime/service/index.ts";
+import { type Service, service } from "../../../runtime/service/machine/index.ts";
 import type { Act, Claims, QueryMessage } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
 

@@ -1,4 +1,4 @@
-import type { Gate } from "../../../runtime/access/gate.ts";
+import type { Gate } from "../../../runtime/security/access/gate.ts";
 import { Random } from "../../shared/random.ts";
 import type { MemberChecks, MemberProcess, SimulatedApplication } from "../member-process.ts";
 import type { Profile } from "../profile.ts";

@@ -7,20 +7,20 @@ const alarm = "server/deadline-alarm.ts";
 const watches = "server/watches/watches.ts";
 const clientWatches = "client/client-watches.ts";
 const clientWork = "client/client-jobs.ts";
-const storedTable = "../service/tables/stored-table.ts";
+const storedTable = "../service/machine/tables/stored-table.ts";
 
 const ofTables: readonly Mutation[] = [
   {
     name: "refusal-keeps-rows",
     doc: "a command that is refused by a value keeps its changes",
-    file: "../service/service.ts",
+    file: "../service/machine/service.ts",
     original: 'calls.end(outcome === "answered");',
     mutated: 'calls.end(outcome !== "threw");',
   },
   {
     name: "refusal-keeps-actions",
     doc: "the timers, jobs and sends of a refused command stay queued",
-    file: "../service/transactions/transactions.ts",
+    file: "../service/machine/transactions/transactions.ts",
     original: "      context.discard();\n",
     mutated: "",
   },
@@ -34,7 +34,7 @@ const ofTables: readonly Mutation[] = [
   {
     name: "view-is-no-clone",
     doc: "a snapshot has rows of later entries",
-    file: "../service/snapshots/table-snapshots.ts",
+    file: "../service/machine/snapshots/table-snapshots.ts",
     original: "rows.walk({})",
     mutated: "({ [Symbol.iterator]: () => rows.walk({}) })",
   },
@@ -55,14 +55,14 @@ const ofTables: readonly Mutation[] = [
   {
     name: "range-ends-early",
     doc: "a watch of a full page does not depend on its last row",
-    file: "../service/tables/row-order.ts",
+    file: "../service/machine/tables/row-order.ts",
     original: "else high = key;",
     mutated: "else high = this.tree.visit({ high: key, reverse: true }, () => false) ?? low;",
   },
   {
     name: "rows-not-rewritten",
     doc: "rows stay in the old version after an upgrade",
-    file: "../service/upgrades/row-rewriting.ts",
+    file: "../service/machine/upgrades/row-rewriting.ts",
     original: "stored.version !== version)",
     mutated: "stored.version > version)",
   },

@@ -1,11 +1,11 @@
 import type { Mutation } from "./mutation.ts";
 
-const failures = "../service/system/failures.ts";
-const jobs = "../service/system/system-jobs.ts";
-const lines = "../service/system/ordered-queues.ts";
-const timers = "../service/system/system-timers.ts";
-const migrations = "../service/old-formats/batches/batched-migrations.ts";
-const database = "../service/tables/database.ts";
+const failures = "../service/machine/system/failures.ts";
+const jobs = "../service/machine/system/system-jobs.ts";
+const lines = "../service/machine/system/ordered-queues.ts";
+const timers = "../service/machine/system/system-timers.ts";
+const migrations = "../service/machine/old-formats/batches/batched-migrations.ts";
+const database = "../service/machine/tables/database.ts";
 
 const bugs: readonly Mutation[] = [
   {
@@ -109,7 +109,7 @@ const bugs: readonly Mutation[] = [
   {
     name: "skipped-hour-skips-timer",
     doc: "a time in a skipped hour never comes",
-    file: "../service/system/cron.ts",
+    file: "../service/machine/system/cron.ts",
     original: "if (isFixedTime && local < later.from",
     mutated: "if (false && local < later.from",
   },
@@ -130,7 +130,7 @@ const bugs: readonly Mutation[] = [
   {
     name: "order-replaces-present-row",
     doc: "an admin command for new rows replaces an existing row",
-    file: "../service/system/admin-commands.ts",
+    file: "../service/machine/system/admin-commands.ts",
     original: "(onlyNew && stored !== undefined) || ",
     mutated: "",
   },
@@ -144,7 +144,7 @@ const bugs: readonly Mutation[] = [
   {
     name: "system-rows-not-in-snapshot",
     doc: "a restart forgets failures, ordered queues and repeating timers",
-    file: "../service/snapshots/table-snapshots.ts",
+    file: "../service/machine/snapshots/table-snapshots.ts",
     original: "rowsOf(system.stored)",
     mutated: "[]",
   },
@@ -158,14 +158,14 @@ const bugs: readonly Mutation[] = [
   {
     name: "duplicate-by-update",
     doc: "a unique index checks only new rows",
-    file: "../service/indexes/unique-index.ts",
+    file: "../service/machine/indexes/unique-index.ts",
     original: "prefix !== (old && this.#prefixOf(old))",
     mutated: "old === undefined",
   },
   {
     name: "switch-comes-early",
     doc: "failures are kept before `systemTables.since`",
-    file: "../service/old-formats/without-system-tables.ts",
+    file: "../service/machine/old-formats/without-system-tables.ts",
     original: "if (version >= systemTablesSince(database)) return false;",
     mutated: "if (version > 0) return false;",
   },
@@ -201,14 +201,14 @@ const bugs: readonly Mutation[] = [
   {
     name: "newest-event-first",
     doc: "the events that have waited for a migration run in the reverse order",
-    file: "../service/old-formats/batches/waiting-events.ts",
+    file: "../service/machine/old-formats/batches/waiting-events.ts",
     original: "Math.max(at, this.#tables.waiting.first({ reverse: true })?.at ?? at)",
     mutated: "(this.#tables.waiting.first()?.at ?? at) - 1",
   },
   {
     name: "undo-stops-early",
     doc: "calling off a migration takes back only its last batch",
-    file: "../service/old-formats/batches/undo-log.ts",
+    file: "../service/machine/old-formats/batches/undo-log.ts",
     original: "return undoLog.size + undoTimers.size > 0;",
     mutated: "return false;",
   },
@@ -222,7 +222,7 @@ const bugs: readonly Mutation[] = [
   {
     name: "restart-opens-tables",
     doc: "a member that starts during a migration has no closed tables",
-    file: "../service/system/row-rewrite.ts",
+    file: "../service/machine/system/row-rewrite.ts",
     original: "    this.parts = parts;\n    this.closeTables();",
     mutated: "    this.parts = parts;",
   },

@@ -1,5 +1,4 @@
 import { decodeSnapshotMessage, encodeSnapshotMessage } from "../../../generated/log/codec.ts";
-import { NotLeaderError } from "../../../runtime/engine/consensus.ts";
 import type { MemberCore } from "../../../runtime/protocol/member/member-core.ts";
 import type {
   MemberCall,
@@ -11,6 +10,7 @@ import type { Outcome } from "../../../runtime/protocol/member/procedures.ts";
 import type { ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import { type AppliedEntry, ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { Session } from "../../../runtime/protocol/replicated/session.ts";
+import { NotLeaderError } from "../../../runtime/storage/engine/consensus.ts";
 import { MemberShell, type Settle } from "../member-shell.ts";
 import { check } from "../violation.ts";
 import { type Code, type EntryEffects, Ledger } from "./ledger.ts";

@@ -1,9 +1,9 @@
 import { decodeSnapshotMessage } from "../../../generated/log/codec.ts";
 import type { LogRecord } from "../../../generated/log/messages.ts";
+import { restoredHead } from "../../../runtime/operations/backup/restored-head.ts";
 import { readNotes, wantedIndex } from "../../../runtime/protocol/member/member-notes.ts";
 import { encodeChunk } from "../../../runtime/protocol/replicated/entry-format.ts";
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
-import { restoredHead } from "../../../runtime/server/backup/restored-head.ts";
 import type { Random } from "../../shared/random.ts";
 import { check } from "../violation.ts";
 import { type Code, flaws, type LedgerCommand, WORKER } from "./ledger.ts";

@@ -1,4 +1,4 @@
-import type { Service, ServiceTypes } from "../../../runtime/service/index.ts";
+import type { Service, ServiceTypes } from "../../../runtime/service/machine/index.ts";
 import type { SimulatedApplication } from "../member-process.ts";
 
 /** A real `service()` as a member's application. */

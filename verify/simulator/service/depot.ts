@@ -1,5 +1,5 @@
 import type { ReplicatedState } from "../../../runtime/protocol/replicated/replicated-state.ts";
-import { type Handlers, service } from "../../../runtime/service/index.ts";
+import { type Handlers, service } from "../../../runtime/service/machine/index.ts";
 import type { SimulatedApplication } from "../member-process.ts";
 import { ServiceApplication } from "./application.ts";
 import { decodeQueryResultMessage, encodeQueryMessage } from "./generated/codec.ts";

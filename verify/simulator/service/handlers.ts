@@ -1,4 +1,4 @@
-import type { Handlers, JobHandler, ServiceCommandContext } from "../../../runtime/service/index.ts";
+import type { Handlers, JobHandler, ServiceCommandContext } from "../../../runtime/service/machine/index.ts";
 import type { JobDone, Step, WorkMessage } from "./generated/messages.ts";
 import type { Types } from "./generated/service.ts";
 

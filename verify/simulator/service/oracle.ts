@@ -1,10 +1,10 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
-import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import {
   type AppliedEntry,
   ReplicatedState,
   type StateEffect,
 } from "../../../runtime/protocol/replicated/replicated-state.ts";
+import { readLogEntry } from "../../../runtime/storage/engine/log-reading.ts";
 import type { SessionOracle } from "../simulation.ts";
 import { check } from "../violation.ts";
 import type { World } from "../world.ts";

@@ -1,4 +1,4 @@
-import type { Handlers, ServiceContext } from "../../../runtime/service/index.ts";
+import type { Handlers, ServiceContext } from "../../../runtime/service/machine/index.ts";
 import type { ResultMessage } from "./generated/messages.ts";
 import type { Types } from "./generated/service.ts";
 import { ending, handlers } from "./handlers.ts";

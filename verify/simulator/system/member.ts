@@ -1,5 +1,4 @@
 import type { LogEntry } from "../../../generated/log/messages.ts";
-import { NotLeaderError } from "../../../runtime/engine/consensus.ts";
 import { limits } from "../../../runtime/protocol/member/limits.ts";
 import type {
   MemberCall,
@@ -12,8 +11,9 @@ import type { Outcome } from "../../../runtime/protocol/member/procedures.ts";
 import type { ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
 import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
-import { TestJobs } from "../../../runtime/testing/test-jobs.ts";
-import { TestMember, type TestSnapshot } from "../../../runtime/testing/test-member.ts";
+import { TestJobs } from "../../../runtime/service/testing/test-jobs.ts";
+import { TestMember, type TestSnapshot } from "../../../runtime/service/testing/test-member.ts";
+import { NotLeaderError } from "../../../runtime/storage/engine/consensus.ts";
 import type { SimulatedDisk } from "../disk.ts";
 import { MemberShell, type Settle } from "../member-shell.ts";
 import { check } from "../violation.ts";

@@ -5,7 +5,7 @@ import {
   type Service,
   type ServiceContext,
   service,
-} from "../../../runtime/service/index.ts";
+} from "../../../runtime/service/machine/index.ts";
 import { withBatchedMigrations } from "../../shared/batched-migrations.ts";
 import { Random, seedFor } from "../../shared/random.ts";
 import type { Item, User } from "./generated/messages.ts";

@@ -8,7 +8,7 @@ import {
   type JobSummary,
   OPERATOR_SESSION,
 } from "../../../runtime/protocol/replicated/system-port.ts";
-import { TestMember } from "../../../runtime/testing/test-member.ts";
+import { TestMember } from "../../../runtime/service/testing/test-member.ts";
 import type { Observer } from "../releases/world.ts";
 import { check } from "../violation.ts";
 import { EventOrderChecks } from "./event-order-checks.ts";

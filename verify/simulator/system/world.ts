@@ -1,11 +1,11 @@
 import { encodeLogMessage } from "../../../generated/log/codec.ts";
 import type { LogEntry, LogRecord, WorkOutcome } from "../../../generated/log/messages.ts";
-import { readLogEntry } from "../../../runtime/engine/log-reading.ts";
 import { limits, type ReplicatedLimits } from "../../../runtime/protocol/replicated/limits.ts";
 import type { LogFormat } from "../../../runtime/protocol/replicated/log-formats.ts";
 import type { AdminCommand } from "../../../runtime/protocol/replicated/system-port.ts";
 import { viewOf } from "../../../runtime/server/snapshots/snapshot.ts";
-import { snapshotOf, type TestSnapshot } from "../../../runtime/testing/test-member.ts";
+import { snapshotOf, type TestSnapshot } from "../../../runtime/service/testing/test-member.ts";
+import { readLogEntry } from "../../../runtime/storage/engine/log-reading.ts";
 import { Random } from "../../shared/random.ts";
 import { SimulatedDisk } from "../disk.ts";
 import type { Observer } from "../releases/world.ts";

@@ -3,7 +3,7 @@
  * deployed such a file. A new version would lock a killed store out, and the new order would give callers other roles. So
  * both wait for the next `hawser release`, whose notes show them.
  */
-import { type Difference, replacesUnit } from "../../../../runtime/release/compare-records.ts";
+import { type Difference, replacesUnit } from "../../../../runtime/shared/release/compare-records.ts";
 import type { SchemaDocument } from "../../document.ts";
 
 export function followsUncheckedRelease(document: SchemaDocument, history: SchemaDocument | undefined): boolean {

@@ -1,5 +1,5 @@
 /** Before format 6 of the log, the edition in a service's schema chose the rules of its entries. */
-import { type Editions, editionOf } from "../../../release/old-editions.ts";
+import { type Editions, editionOf } from "../../../shared/release/old-editions.ts";
 import { hasCommonRules } from "../format-features.ts";
 
 export type { Editions };

@@ -1,12 +1,12 @@
-import { ClientKeys } from "../../../security/client-keys.ts";
+import { ClientKeys } from "../../../security/keys/client-keys.ts";
 import {
   type CurveOptions,
   type CurveSettings,
   checkCurveOptions,
   clientKeysOf,
   serverKeyFor,
-} from "../../../security/curve-options.ts";
-import { type KeyPair, keyBytes } from "../../../security/key-pair.ts";
+} from "../../../security/keys/curve-options.ts";
+import { type KeyPair, keyBytes } from "../../../security/keys/key-pair.ts";
 import type { MechanismMaker, ReplyingMechanismMaker } from "../mechanism.ts";
 import { CurveClient } from "./client-mechanism.ts";
 import { CookieJar } from "./cookie-jar.ts";

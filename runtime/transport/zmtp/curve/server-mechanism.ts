@@ -1,6 +1,6 @@
 import { encodeCommandMessage } from "../../../../generated/zmtp-curve/codec.ts";
 import type { InitiateContent } from "../../../../generated/zmtp-curve-box/messages.ts";
-import { encodeZ85 } from "../../../security/z85.ts";
+import { encodeZ85 } from "../../../security/keys/z85.ts";
 import type { Mechanism, MechanismStep, Properties, ReplyProperties } from "../mechanism.ts";
 import { ZmtpError } from "../zmtp-error.ts";
 import { boxKey, longNonce, longNonceBytes, newTransientKeys, randomBytes, shortNonce } from "./boxes.ts";

@@ -1,4 +1,4 @@
-import { optionalPackage, requireInstalled } from "../../../shell/optional-package.ts";
+import { optionalPackage, requireInstalled } from "../../../shared/shell/optional-package.ts";
 
 /** The functions of the package `sodium-native` that are used here. They throw for a buffer of the wrong length. */
 export interface Sodium {

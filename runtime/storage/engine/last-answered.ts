@@ -1,0 +1,51 @@
+import { closeSync, constants, existsSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
+import { join } from "node:path";
+import { decodeAnsweredMessage, encodeAnsweredMessage } from "../../../generated/last-answered/codec.ts";
+import type { Answered } from "../../protocol/member/skip-plan.ts";
+import { WireError } from "../../wire/index.ts";
+import { FILE_MODE } from "./data-directory.ts";
+
+/**
+ * The file in which a single server notes each entry before it answers it. The note only has to outlive a process, so it is
+ * never flushed. It is overwritten in place, which takes one system call, and no space on a full disk. A file without an
+ * intact note says that any entry may have been answered.
+ */
+export class LastAnswered {
+  readonly #path: string;
+  #descriptor: number | undefined;
+
+  constructor(directory: string) {
+    this.#path = join(directory, LAST_ANSWERED_FILE);
+  }
+
+  /** Returns `undefined` if there is no file. */
+  read(): Answered | undefined {
+    if (!existsSync(this.#path)) return undefined;
+    try {
+      return decodeAnsweredMessage(readFileSync(this.#path)).message;
+    } catch (error) {
+      if (error instanceof WireError) return { index: 0, refusedEntries: [], unreadableFile: this.#path };
+      throw error;
+    }
+  }
+
+  /** Throws only if the file may still name an earlier entry. */
+  write(index: number, refusedEntries: readonly number[]): void {
+    const bytes = encodeAnsweredMessage({ type: "LastAnswered", index, refusedEntries }, 1);
+    // The file is not truncated, because a kill would then leave it empty.
+    this.#descriptor ??= openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, FILE_MODE);
+    try {
+      writeSync(this.#descriptor, bytes, 0, bytes.length, 0);
+    } catch {
+      // A server with a full disk must still start and answer.
+      ftruncateSync(this.#descriptor);
+    }
+  }
+
+  close(): void {
+    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
+    this.#descriptor = undefined;
+  }
+}
+
+export const LAST_ANSWERED_FILE = "last-answered";
