@@ -5,7 +5,7 @@ import type { ClientEffect, ClientSessionOptions, Staleness } from "../protocol/
 import { limits as clientSessionLimits } from "../protocol/client/limits.ts";
 import type { SavedSession } from "../protocol/client/request-id-reserve.ts";
 import type { RetryPolicy } from "../protocol/client/retry-policy.ts";
-import { capabilityProblem } from "../protocol/server/admission.ts";
+import { capabilityProblem } from "../protocol/shared/capability-limits.ts";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { type ClientOffer, reservedPrefix, withOffer } from "../protocol/shared/negotiation.ts";

@@ -7,10 +7,10 @@ import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { textOfThrown } from "../protocol/shared/thrown-text.ts";
 import { checkCurveOptions } from "../security/keys/curve-options.ts";
 import { callSafely, warn } from "../shared/shell/call-safely.ts";
-import { clientLog } from "../shared/telemetry/logging.ts";
 import { type CheckedObservation, checkObservation, type ObservationOptions } from "../shared/telemetry/options.ts";
 import { resolveTransport } from "../transport/named.ts";
 import type { ClientConnection, Transport } from "../transport/transport.ts";
+import { clientLog } from "./client-log.ts";
 import { ClientTelemetry } from "./client-telemetry.ts";
 import type { ConnectOptions } from "./options.ts";
 

@@ -1,4 +1,4 @@
-import { ownerOf } from "../protocol/server/client-identity.ts";
+import { ownerOf } from "../protocol/shared/client-identity.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
 import { isLoopback } from "../security/access/local.ts";
 import type { FindUser } from "../security/access/visitor.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { serverLog } from "../../runtime/operations/monitoring/server-log.ts";
 import type { ServerReport } from "../../runtime/protocol/server/server-events.ts";
 import { loggedError } from "../../runtime/shared/telemetry/logged-errors.ts";
-import { serverLog } from "../../runtime/shared/telemetry/logging.ts";
 
 const caused = (cause: unknown) => new Error("outer", { cause });
 

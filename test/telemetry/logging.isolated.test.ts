@@ -2,11 +2,13 @@ import { AssertionError } from "node:assert";
 import { Writable } from "node:stream";
 import pino from "pino";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { clientLog } from "../../runtime/client/client-log.ts";
 import { limits } from "../../runtime/limits.ts";
+import { serverLog } from "../../runtime/operations/monitoring/server-log.ts";
 import { limitError } from "../../runtime/protocol/replicated/limits.ts";
 import { reportOfThrown } from "../../runtime/protocol/replicated/state-machine-report.ts";
 import type { ServerReport } from "../../runtime/protocol/server/server-events.ts";
-import { clientLog, type Logger, serverLog } from "../../runtime/shared/telemetry/logging.ts";
+import type { Logger } from "../../runtime/shared/telemetry/logging.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 
 interface Line {

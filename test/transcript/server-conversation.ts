@@ -7,7 +7,6 @@ import { MIGRATOR, migratorOf } from "../../runtime/protocol/replicated/migrator
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { Guard } from "../../runtime/protocol/replicated/state-machine.ts";
 import { identityValues } from "../../runtime/protocol/replicated/store-identity.ts";
-import { ownerOf } from "../../runtime/protocol/server/client-identity.ts";
 import { EntryClock } from "../../runtime/protocol/server/entry-clock.ts";
 import { allowancesOf, type Rates } from "../../runtime/protocol/server/rates.ts";
 import { ServerEndpoint } from "../../runtime/protocol/server/server-endpoint.ts";
@@ -20,6 +19,7 @@ import type {
 } from "../../runtime/protocol/server/server-events.ts";
 import type { SessionStatus } from "../../runtime/protocol/server/session-status.ts";
 import { callerText } from "../../runtime/protocol/shared/caller-context.ts";
+import { ownerOf } from "../../runtime/protocol/shared/client-identity.ts";
 import { requestHeadOf } from "../../runtime/protocol/shared/message-head.ts";
 import { club } from "../support/migrating-club.ts";
 import { Notebook } from "../support/notebook.ts";

@@ -1,8 +1,8 @@
 import type { ClientMessage } from "../../generated/protocol/messages.ts";
-import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import { type Admission, allowancesOf, type RateName, type Rates } from "../../runtime/protocol/server/rates.ts";
 import type { ServerReport } from "../../runtime/protocol/server/server-events.ts";
 import type { Allowance } from "../../runtime/protocol/server/token-bucket.ts";
+import type { ClientIdentity } from "../../runtime/protocol/shared/client-identity.ts";
 import type { Random } from "../shared/random.ts";
 import { check } from "./violation.ts";
 

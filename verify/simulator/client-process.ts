@@ -9,7 +9,7 @@ import type {
   ClientStatus,
 } from "../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../runtime/protocol/client/client-session.ts";
-import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
+import type { ClientIdentity } from "../../runtime/protocol/shared/client-identity.ts";
 import type { RequestError, SessionError } from "../../runtime/protocol/shared/errors.ts";
 import { copyIn, copyOut } from "../../runtime/protocol/shared/own-bytes.ts";
 import { type RegisterCommand, readNumber, writeCommand } from "./application.ts";

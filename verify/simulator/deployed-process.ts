@@ -1,6 +1,6 @@
 import { decodeServerMessage, encodeClientMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import { Call } from "../../runtime/protocol/client/call.ts";
-import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
+import type { ClientIdentity } from "../../runtime/protocol/shared/client-identity.ts";
 import { type ClientKind, DeployedClient, type PeerEvent, RECONNECT_MS } from "../../test/support/deployed-client.ts";
 import { type RegisterCommand, readNumber, writeCommand } from "./application.ts";
 import type { OpenCall } from "./checks.ts";

@@ -1,6 +1,6 @@
 import { decodeServerMessage, encodeClientMessage } from "../../generated/protocol/codec.ts";
 import type { ContinueSession, CreateSession } from "../../generated/protocol/messages.ts";
-import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
+import type { ClientIdentity } from "../../runtime/protocol/shared/client-identity.ts";
 import type { ClientProcess, RegisterClientWorld } from "./client-process.ts";
 import type { ConnectionEnd, Link } from "./network.ts";
 import { check } from "./violation.ts";

@@ -1,7 +1,7 @@
 import { decodeServerMessage, encodeClientMessage, type ProtocolVersion } from "../../generated/protocol/codec.ts";
 import type { ServerMessage } from "../../generated/protocol/messages.ts";
 import type { ClientEffect } from "../../runtime/protocol/client/client-events.ts";
-import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
+import type { ClientIdentity } from "../../runtime/protocol/shared/client-identity.ts";
 import type { ClientWorld, ConnectionEnd, Link } from "./network.ts";
 
 /** A client's second connection, over which it asks a member who leads. */

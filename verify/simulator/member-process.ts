@@ -18,8 +18,8 @@ import { type Migrator, migratorOf } from "../../runtime/protocol/replicated/mig
 import { ReplicatedState } from "../../runtime/protocol/replicated/replicated-state.ts";
 import type { StateMachine } from "../../runtime/protocol/replicated/state-machine.ts";
 import type { AuthorizationRequest, Decision } from "../../runtime/protocol/server/authorization.ts";
-import type { ClientIdentity, DerivedIdentity } from "../../runtime/protocol/server/client-identity.ts";
 import type { Role, ServerEffect, ServerReport } from "../../runtime/protocol/server/server-events.ts";
+import type { ClientIdentity, DerivedIdentity } from "../../runtime/protocol/shared/client-identity.ts";
 import { testSeed } from "../../runtime/service/testing/test-seed.ts";
 import { NotLeaderError, UnavailableError } from "../../runtime/storage/engine/consensus.ts";
 import { tableStorageOf } from "../../runtime/storage/state/stored-state.ts";

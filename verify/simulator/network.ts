@@ -1,5 +1,5 @@
 import type { ProtocolVersion } from "../../generated/protocol/codec.ts";
-import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
+import type { ClientIdentity } from "../../runtime/protocol/shared/client-identity.ts";
 import type { Simulation } from "./simulation.ts";
 
 /** The frames in one direction of a connection, which arrive in order. */

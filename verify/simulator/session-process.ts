@@ -2,7 +2,7 @@ import { decodeServerMessage, type ProtocolVersion } from "../../generated/proto
 import type { ServerMessage } from "../../generated/protocol/messages.ts";
 import type { ClientEffect, ClientEvent } from "../../runtime/protocol/client/client-events.ts";
 import type { ClientSession } from "../../runtime/protocol/client/client-session.ts";
-import type { ClientIdentity } from "../../runtime/protocol/server/client-identity.ts";
+import type { ClientIdentity } from "../../runtime/protocol/shared/client-identity.ts";
 import { WireError } from "../../runtime/wire/index.ts";
 import { ClientInvariants } from "./client-invariants.ts";
 import type { SkewedClock } from "./clock.ts";

@@ -1,6 +1,6 @@
 import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import type { Capabilities, RejectionReason } from "../../../generated/protocol/messages.ts";
-import { limits } from "../shared/limits.ts";
+import { capabilityProblem } from "../shared/capability-limits.ts";
 import { offerProblem } from "../shared/negotiation.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 
@@ -32,21 +32,4 @@ export function refusal(
   if (problem !== undefined) return { reason: "InvalidCapabilities", problem };
   if (sessionCount < sessionsMax) return undefined;
   return { reason: "Overloaded", problem: `there are ${sessionCount} sessions, the limit is ${sessionsMax}` };
-}
-
-/**
- * Describes the problem with a client's capabilities, with the value and the limit. Returns `undefined` if there is
- * none.
- */
-export function capabilityProblem(capabilities: Capabilities): string | undefined {
-  const entries = Object.entries(capabilities);
-  if (entries.length === 0) return "there are no capabilities, at least one is needed";
-  if (entries.length > limits.capabilitiesMax) {
-    return `there are ${entries.length} capabilities, the limit is ${limits.capabilitiesMax}`;
-  }
-  const byteLength = entries.flat().reduce((sum, text) => sum + new TextEncoder().encode(text).length, 0);
-  if (byteLength > limits.capabilityBytesMax) {
-    return `the capabilities are ${byteLength} bytes, the limit is ${limits.capabilityBytesMax}`;
-  }
-  return undefined;
 }

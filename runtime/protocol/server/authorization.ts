@@ -1,7 +1,7 @@
 import type { Capabilities, SessionId } from "../../../generated/protocol/messages.ts";
+import type { ClientIdentity } from "../shared/client-identity.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
 import { refusalOf } from "../shared/refusal.ts";
-import type { ClientIdentity } from "./client-identity.ts";
 import { type Rates, ratesProblem } from "./rates.ts";
 
 /** A client's request for a session, on which `authorize` decides. */

@@ -1,5 +1,5 @@
 import type { ContinueSession, CreateSession } from "../../../generated/protocol/messages.ts";
-import type { ClientIdentity } from "./client-identity.ts";
+import type { ClientIdentity } from "../shared/client-identity.ts";
 import type { ServerEndpointLimits } from "./limits.ts";
 import { type QuotaSwitch, Quotas } from "./quotas/quotas.ts";
 import type { ConnectionId, Recipient } from "./server-events.ts";

@@ -1,5 +1,5 @@
 import { inspect, types } from "node:util";
-import type { ClientIdentity } from "../../protocol/server/client-identity.ts";
+import type { ClientIdentity } from "../../protocol/shared/client-identity.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { Alarm } from "../../shared/shell/alarm.ts";
 import { warn } from "../../shared/shell/call-safely.ts";

@@ -7,8 +7,8 @@ import type { AppLinkMessage, Introduction } from "../../../generated/app-link/m
 import { versionsOf } from "../../protocol/replicated/machine-versions.ts";
 import { guardOf } from "../../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../../protocol/replicated/state-machine.ts";
-import { appOwner, type ClientIdentity } from "../../protocol/server/client-identity.ts";
 import { callerBytesMax, callerText } from "../../protocol/shared/caller-context.ts";
+import { appOwner, type ClientIdentity } from "../../protocol/shared/client-identity.ts";
 import { WireError } from "../../wire/index.ts";
 import { proofs } from "./admission.ts";
 

@@ -1,6 +1,6 @@
 import type { AuthorizationRequest, Decision } from "../../protocol/server/authorization.ts";
-import type { ClientIdentity, DerivedIdentity } from "../../protocol/server/client-identity.ts";
 import type { ConnectionId, ServerEvent } from "../../protocol/server/server-events.ts";
+import type { ClientIdentity, DerivedIdentity } from "../../protocol/shared/client-identity.ts";
 import type { AccessReviews, Reviewable } from "./access-reviews.ts";
 import { proofs } from "./admission.ts";
 import type { Ending, Gate } from "./gate.ts";

@@ -1,8 +1,8 @@
 import { parseCallerContext } from "../../protocol/replicated/session.ts";
 import type { Guard, RuleReader } from "../../protocol/replicated/state-machine.ts";
 import { accountKey } from "../../protocol/server/client-accounts.ts";
-import { type ClientIdentity, type DerivedIdentity, ownerOf } from "../../protocol/server/client-identity.ts";
 import { callerBytesMax, callerText } from "../../protocol/shared/caller-context.ts";
+import { type ClientIdentity, type DerivedIdentity, ownerOf } from "../../protocol/shared/client-identity.ts";
 import { isOtherTenant } from "../../protocol/shared/identity.ts";
 import { isLockedTable } from "../../protocol/shared/locked-tables.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";

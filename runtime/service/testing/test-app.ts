@@ -1,5 +1,5 @@
 import { problemOf, type WorkHandler } from "../../client/worker.ts";
-import { appOwner } from "../../protocol/server/client-identity.ts";
+import { appOwner } from "../../protocol/shared/client-identity.ts";
 import { InvalidArgumentError, RequestError } from "../../protocol/shared/errors.ts";
 import { describe } from "../../shared/shell/check-options.ts";
 import { offerCaller } from "../app/as-caller.ts";

@@ -1,4 +1,4 @@
-import type { Member } from "../../protocol/index.ts";
+import type { Member } from "../../../generated/protocol/messages.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { REMOVED_SETTINGS } from "./removed-settings.ts";

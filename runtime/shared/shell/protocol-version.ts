@@ -1,6 +1,7 @@
 // This is not in check-options.ts, because the command line loads that module before anything is generated.
+
+import type { ProtocolVersion } from "../../../generated/protocol/codec.ts";
 import { newestVersion, versions } from "../../../generated/protocol/versions.ts";
-import type { ProtocolVersion } from "../../protocol/index.ts";
 import { numberAmong } from "./check-options.ts";
 
 /** Checks the newest protocol version to speak. Default: the newest version of all. */

@@ -1,4 +1,4 @@
-import type { ClientIdentity } from "../../../protocol/server/client-identity.ts";
+import type { ClientIdentity } from "../../../protocol/shared/client-identity.ts";
 import type { IdentifiedClient } from "../../../security/access/gate.ts";
 import type { GatewayRoute } from "../../../server/member/gateway-listener.ts";
 import { limits } from "../limits.ts";
