@@ -1,10 +1,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { FOLDER as ETCD } from "./etcd-simulation/mutated-copy.ts";
+import { mutations as etcdMutations } from "./etcd-simulation/mutations.ts";
 import { guarantees } from "./guarantees.ts";
 import { features } from "./nemesis/features/index.ts";
+import { plantedBugs as nemesisBugs } from "./nemesis/other-code.ts";
 import { plantedBugs } from "./releases/planted-bugs.ts";
-import { editsFit, readHints } from "./shared/mutated-copy.ts";
+import { type Edit, editsFit, readHints } from "./shared/mutated-copy.ts";
+import { FOLDER as SIMULATED } from "./simulator/mutated-copy.ts";
 import { mutations } from "./simulator/mutations.ts";
 
 const read = (path: string) => readFileSync(join(import.meta.dirname, path), "utf8");
@@ -45,13 +49,16 @@ test("each check of the nemesis exists, and so has its control in checks.slow.te
   expect(entries.flatMap(([, { nemesis = [] }]) => nemesis).filter((name) => !names.includes(name))).toEqual([]);
 });
 
-test("each check of the oracle for releases has a planted bug that fits the sources", () => {
-  expect(
-    editsFit(
-      ".",
-      Object.entries(plantedBugs).map(([name, bug]) => ({ ...bug, name })),
-    ),
-  ).toBe(true);
+// The searches for planted bugs run only once a week, so the gate notices an edit that has outdated one.
+test("each planted bug fits the sources", () => {
+  const named = (bugs: Readonly<Record<string, Edit>>) => Object.entries(bugs).map(([name, bug]) => ({ ...bug, name }));
+  const etcdEdits = etcdMutations.flatMap(({ name, edits }) => edits.map((edit) => ({ ...edit, name })));
+  const unfit: string[] = [];
+  const note = (line: string) => void unfit.push(line);
+  editsFit(".", [...named(plantedBugs), ...named(nemesisBugs)], note);
+  editsFit(SIMULATED, mutations, note);
+  editsFit(ETCD, etcdEdits, note);
+  expect(unfit).toEqual([]);
 });
 
 test("a planted bug breaks each check of the simulator", () => {

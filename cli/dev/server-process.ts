@@ -82,10 +82,10 @@ async function prepare(order: LoadRequest, program: ProgramOptions, settings: Se
       ...options,
       // This store can belong to no other project.
       otherServiceNames: [...(options.otherServiceNames ?? []), preparation.formerName ?? []].flat(),
-      onReport(report) {
+      onReport(event) {
         // The log leaves out messages and stacks, because they can show the data of users.
-        if (report.type === "stateMachineError") console.error(report.error);
-        return onReport?.(report);
+        if (event.type === "stateMachineError") console.error(event.error);
+        return onReport?.(event);
       },
     };
   }

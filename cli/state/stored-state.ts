@@ -108,13 +108,13 @@ async function inspectionOf(
   { path, functions, rows }: { readonly path: string; readonly functions: string | undefined; readonly rows: RowFiles },
   output: CommandOutput,
 ) {
-  const work: SnapshotRecord[] = [];
+  const jobs: SnapshotRecord[] = [];
   const timers = new Map<string, SnapshotRecord & { readonly type: "Timer" }>();
   let version = 1;
   async function* stateChunks(): AsyncGenerator<Uint8Array> {
     for await (const record of records) {
       if (record.type === "State") yield new Uint8Array(record.chunk);
-      else if (record.type === "Work") work.push({ ...record, payload: new Uint8Array(record.payload) });
+      else if (record.type === "Work") jobs.push({ ...record, payload: new Uint8Array(record.payload) });
       else if (record.type === "Timer") timers.set(record.name, record);
       else if (record.type === "Service") version = record.version;
     }
@@ -138,7 +138,7 @@ async function inspectionOf(
   const scheduled = {
     timerAt: (name: string) => timers.get(name)?.at,
     timers: () => timers.values(),
-    work: () => work,
+    jobs: () => jobs,
   };
   return { inspection: new StoredInspection(database, definition, scheduled), version };
 }

@@ -75,7 +75,7 @@ export class BatchOperations {
       ...this.#operations.problems([...statusesWithBody, 406, 501]),
     };
     const parameters = [COUNT, waitParameter, FRAMES, versionsParameter];
-    return workPath("reserve", ask, `Reserve several jobs of the type ${ask.name}`, {
+    return jobPath("reserve", ask, `Reserve several jobs of the type ${ask.name}`, {
       description: RESERVE,
       parameters,
       responses,
@@ -88,7 +88,7 @@ export class BatchOperations {
       ...this.#outcomes("BeginOutcome", { timeoutMs: TIMEOUT, problem: this.#problem }),
       ...this.#operations.problems([421]),
     };
-    return workPath("begin", ask, `Begin reserved jobs of the type ${ask.name}`, {
+    return jobPath("begin", ask, `Begin reserved jobs of the type ${ask.name}`, {
       description: BEGIN,
       requestBody,
       responses,
@@ -116,7 +116,7 @@ export class BatchOperations {
     const reports = listOf(schemas.add(`${ask.typeName}Report`, item));
     const requestBody = this.#body(`${ask.typeName}Reports`, { reports });
     const responses = this.#outcomes("ReportOutcome", { problem: this.#problem });
-    return workPath("report", ask, `Report the outcomes of several attempts at ${ask.name}`, {
+    return jobPath("report", ask, `Report the outcomes of several attempts at ${ask.name}`, {
       requestBody,
       responses,
     });
@@ -138,7 +138,7 @@ export class BatchOperations {
   }
 }
 
-function workPath(verb: string, { name }: SequenceType, summary: string, rest: Node): PathItem {
+function jobPath(verb: string, { name }: SequenceType, summary: string, rest: Node): PathItem {
   return [`/work/${name}/${verb}`, { post: { tags: ["work"], operationId: verb + name, summary, ...rest } }];
 }
 

@@ -162,7 +162,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
       throw error;
     }
     // Handlers may use the result of `connect`, so they wait for it.
-    if (options.workMax !== undefined) inNextTurn(openWorker);
+    if (options.jobsMax !== undefined) inNextTurn(openWorker);
     return client;
   }
 
@@ -200,7 +200,7 @@ export class Client<Codec extends ClientCodec = BytesCodec> implements AsyncDisp
     const step = (event: ClientEvent): void => this.#step(event);
     this.#serverRequests = new ServerRequests(options, step);
     this.#watches = new Watches(options.codec, step);
-    this.#worker = new Worker(options.handlers, options.codec, options.workMax ?? 0, step, () => this.#takeMade());
+    this.#worker = new Worker(options.handlers, options.codec, options.jobsMax ?? 0, step, () => this.#takeMade());
   }
 
   /**

@@ -22,12 +22,12 @@ import { problemOf } from "./worker.ts";
 
 /**
  * Connects a client that acts for many callers. Servers accept its requests only if they know it as their gateway.
- * `onWork` is called once for each attempt that the cluster assigns after `takeWork`. An attempt that is over has the
+ * `onJob` is called once for each attempt that the cluster assigns after `takeWork`. An attempt that is over has the
  * `timeout` 0.
  */
 export async function connectGateway(
   options: ConnectOptions,
-  onWork: (job: TakenJob) => void,
+  onJob: (job: TakenJob) => void,
   isAttemptOver?: IsAttemptOver,
 ): Promise<Gateway> {
   const takeWork: CheckedConnectOptions["takeWork"] = ({ request, storeId, seen }) => {
@@ -49,19 +49,19 @@ export async function connectGateway(
     const handBack = () =>
       void opening.then((gateway) => gateway.finishWork(own, { type: "Returned" })).catch(() => {});
     // The callback may call the client, which must not interrupt the effects of this step.
-    inMicrotask(capability === recallNotice ? handBack : () => onWork(own));
+    inMicrotask(capability === recallNotice ? handBack : () => onJob(own));
   };
   // A command that had to wait for capacity would hold up those of all other callers, so the leader refuses it instead.
   const capabilities = { ...options.capabilities, [refusalsCapability]: "1" };
-  let work: GatewayJobs | undefined;
+  let jobs: GatewayJobs | undefined;
   const opening = Client.open<BytesCodec>({
     ...checkConnectOptions({ ...options, capabilities }),
     takeWork,
-    gatewayWork(start) {
-      work = new GatewayJobs(start, isAttemptOver);
-      return work;
+    gatewayJobs(start) {
+      jobs = new GatewayJobs(start, isAttemptOver);
+      return jobs;
     },
-  }).then((client) => new Gateway(client, (capability) => work?.awaits(capability) === true));
+  }).then((client) => new Gateway(client, (capability) => jobs?.awaits(capability) === true));
   return await opening;
 }
 
@@ -89,11 +89,11 @@ export interface Submitted {
 export class Gateway {
   readonly client: Client;
   /** Whether a job of this type has arrived, and is passed on as soon as the leader has its confirmation. */
-  readonly awaitsWork: (capability: string) => boolean;
+  readonly awaitsJobs: (capability: string) => boolean;
 
-  constructor(client: Client, awaitsWork: (capability: string) => boolean) {
+  constructor(client: Client, awaitsJobs: (capability: string) => boolean) {
     this.client = client;
-    this.awaitsWork = awaitsWork;
+    this.awaitsJobs = awaitsJobs;
   }
 
   async submit(command: Uint8Array, options: SubmitOptions, trace?: TraceContext): Promise<Submitted> {
@@ -112,7 +112,7 @@ export class Gateway {
   }
 
   /** Extends the time limit of an attempt, which any gateway may have taken. Resolves and rejects like `extendAttempt`. */
-  async extendWork(
+  async extendJob(
     attempt: Pick<WorkRequest, "workId" | "attempt">,
     timeoutMs: number,
     options: CallOptions = {},

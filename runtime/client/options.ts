@@ -177,11 +177,11 @@ export interface CheckedConnectOptions extends CheckedObservation {
   /** Called when the application closes the client, so that whoever keeps the token can forget it. */
   readonly closing?: () => void;
   readonly handlers: CheckedHandlers;
-  readonly workMax: number | undefined;
+  readonly jobsMax: number | undefined;
   /** @internal */
-  readonly workVersions?: readonly number[] | undefined;
+  readonly jobVersions?: readonly number[] | undefined;
   /** @internal */
-  readonly gatewayWork?: ClientSessionOptions["gatewayWork"];
+  readonly gatewayJobs?: ClientSessionOptions["gatewayJobs"];
   /** Gets the jobs of a gateway. */
   readonly takeWork?: (arrival: ClientEffect & { readonly type: "startWork" }) => void;
   readonly renewSession: boolean;
@@ -212,8 +212,8 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
   const sessionTimeoutMs =
     optionalDuration("sessionTimeoutMs", options.sessionTimeoutMs) ?? pageTimeoutMs(protocolVersionMax);
   if (protocolVersionMax === 1) checkVersion1(sessionTimeoutMs);
-  const { handlers, workMax } = checkWorkerOptions(options);
-  if (workMax !== undefined && !hasServices(protocolVersionMax)) {
+  const { handlers, jobsMax } = checkWorkerOptions(options);
+  if (jobsMax !== undefined && !hasServices(protocolVersionMax)) {
     throw wrongOption("protocolVersionMax", `is ${protocolVersionMax}, but the option jobs needs 3`);
   }
   const onOutdated = callback("onOutdated", options.onOutdated);
@@ -221,15 +221,15 @@ export function checkConnectOptions(options: ConnectOptions<ClientCodec> & AnyWo
   if (retry !== undefined && !retry?.applyTo)
     throw wrongOption("retry", `is ${describe(retry)}, it must come from retryPolicy()`);
   const codec = checkCodec(options.codec);
-  const workVersions = workMax === undefined ? undefined : codec.work?.versions;
+  const jobVersions = jobsMax === undefined ? undefined : codec.work?.versions;
   const jobTypes = [...handlers.keys()].map((name) => [codec.work?.storedAs?.[name] ?? name, 1]);
   const announced = { ...Object.fromEntries(jobTypes), ...options.capabilities };
   return {
     members: members(options.members, transport),
-    capabilities: capabilities(announced, { protocolVersionMax, sessionTimeoutMs, workMax, workVersions }),
+    capabilities: capabilities(announced, { protocolVersionMax, sessionTimeoutMs, jobsMax, jobVersions }),
     handlers,
-    workMax,
-    workVersions,
+    jobsMax,
+    jobVersions,
     codec,
     ...savedSession(options, protocolVersionMax),
     renewSession: flag("renewSession", options.renewSession),

@@ -1,5 +1,5 @@
 import type { WorkOutcome, WorkRequest } from "../../generated/protocol/messages.ts";
-import type { ClientEvent, WorkEnded } from "../protocol/client/client-events.ts";
+import type { ClientEvent, JobEnded } from "../protocol/client/client-events.ts";
 import { checkedExtensionMs, EXTEND, type Extensible, extensionOf } from "../protocol/client/extension-calls.ts";
 import { jobTypeIn } from "../protocol/client/schema-fit.ts";
 import { PassingMap } from "../protocol/collections/passing-map.ts";
@@ -126,23 +126,23 @@ export type AnyWorkerOptions = Omit<WorkerOptions, "jobs"> & { readonly jobs?: u
 /** The handlers of a worker, after their check. */
 export type CheckedHandlers = ReadonlyMap<string, WorkHandler<unknown, unknown>>;
 
-/** Throws `InvalidArgumentError` for a wrong option. `workMax` is `undefined` for a client that is no worker. */
+/** Throws `InvalidArgumentError` for a wrong option. `jobsMax` is `undefined` for a client that is no worker. */
 export function checkWorkerOptions(options: AnyWorkerOptions): {
   readonly handlers: CheckedHandlers;
-  readonly workMax: number | undefined;
+  readonly jobsMax: number | undefined;
 } {
   const { jobs, jobConcurrency } = options;
-  if (jobs === undefined && jobConcurrency === undefined) return { handlers: new Map(), workMax: undefined };
+  if (jobs === undefined && jobConcurrency === undefined) return { handlers: new Map(), jobsMax: undefined };
   const entries = Object.entries(jobs ?? {}).filter(([, handler]) => handler !== undefined);
   if (entries.length === 0 || entries.some(([, handler]) => typeof handler !== "function")) {
     throw wrongOption("jobs", `is ${describe(jobs)}, it must have a function for each job type`);
   }
-  const workMax = count("jobConcurrency", jobConcurrency, 1);
-  if (workMax > limits.workConcurrencyMax) {
-    throw wrongOption("jobConcurrency", `is ${workMax}, the limit is ${limits.workConcurrencyMax}`);
+  const jobsMax = count("jobConcurrency", jobConcurrency, 1);
+  if (jobsMax > limits.workConcurrencyMax) {
+    throw wrongOption("jobConcurrency", `is ${jobsMax}, the limit is ${limits.workConcurrencyMax}`);
   }
   const handlers = new Map(entries.map(([name, handler]) => [name, (handler as WorkHandler<unknown>).bind(jobs)]));
-  return { handlers, workMax };
+  return { handlers, jobsMax };
 }
 
 /** Runs the application's handlers for the jobs that the session starts, and tells the session their outcomes. */
@@ -153,7 +153,7 @@ export class Worker {
   readonly #onEnded: () => void;
   readonly #running = new PassingMap<WorkRequest, AbortController>();
   /** Handlers that end in the same turn of the event loop go to the session together, so that their reports share frames. */
-  #ended: WorkEnded[] = [];
+  #ended: JobEnded[] = [];
   /** The newest results by job. They are kept because the leader sends a job again if it cannot read the version of the result. */
   readonly #results: RecentMap<number, { readonly attempt: number; readonly result: Uint8Array }>;
   #released: Promise<void> | undefined;
@@ -162,13 +162,13 @@ export class Worker {
   constructor(
     handlers: CheckedHandlers,
     codec: ClientCodec,
-    workMax: number,
+    jobsMax: number,
     step: (event: ClientEvent) => void,
     onEnded: () => void,
   ) {
     this.#onEnded = onEnded;
-    // This keeps at least twice `workMax` results, because a resent job may arrive after other jobs have taken the free slots.
-    this.#results = new RecentMap(4 * workMax);
+    // This keeps at least twice `jobsMax` results, because a resent job may arrive after other jobs have taken the free slots.
+    this.#results = new RecentMap(4 * jobsMax);
     this.#handlers = handlers;
     this.#codec = codec;
     this.#step = step;
@@ -198,12 +198,12 @@ export class Worker {
       this.#results.set(request.workId, { attempt: request.attempt, result: outcome.result });
       outcome = { type: "Done", result: this.#answer(request.payload, outcome.result, isAgain) };
     }
-    this.#ended.push({ type: "workEnded", request, outcome });
+    this.#ended.push({ type: "jobEnded", request, outcome });
     if (this.#ended.length === 1) atEndOfTurn(this.#onEnded);
   }
 
   /** Takes the outcomes that the session has not been told of, oldest first. */
-  takeEnded(): readonly WorkEnded[] {
+  takeEnded(): readonly JobEnded[] {
     const ended = this.#ended;
     if (ended.length > 0) this.#ended = [];
     return ended;
@@ -278,7 +278,7 @@ export class Worker {
       workKey,
       attempt: request.attempt,
       [SIGNAL]: () => abort.signal,
-      [EXTEND]: (extension) => new Promise((settle) => this.#step({ type: "extendWork", request, extension, settle })),
+      [EXTEND]: (extension) => new Promise((settle) => this.#step({ type: "extendJob", request, extension, settle })),
     };
     const all = partKeys === undefined ? fields : { ...fields, partKeys };
     return Object.defineProperty(all, "signal", SIGNAL_GETTER) as WorkerAttempt;

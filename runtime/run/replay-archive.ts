@@ -34,8 +34,8 @@ export async function replayArchive(
   try {
     server = createServer({
       ...copy.serverOptions(program, settings),
-      onReport(report) {
-        if (report.type === "entriesUnchecked") firstUnchecked = Math.min(firstUnchecked, report.from);
+      onReport(event) {
+        if (event.type === "entriesUnchecked") firstUnchecked = Math.min(firstUnchecked, event.from);
       },
     });
     const restored = await restoreInto(copy.directory, continuousBackup, program.stateMachine, print);

@@ -27,10 +27,10 @@ export type {
   WorkId,
   WorkOptions,
 } from "../protocol/replicated/state-machine.ts";
-export type { StateMachineReport } from "../protocol/replicated/state-machine-report.ts";
+export type { StateMachineReport } from "../protocol/replicated/state-machine-event.ts";
 export type { MigrationStep } from "../protocol/replicated/system-port.ts";
 export type { AuthorizationRequest, Decision } from "../protocol/server/authorization.ts";
-export type { EngineReport } from "../protocol/server/engine-report.ts";
+export type { EngineReport } from "../protocol/server/engine-event.ts";
 export type { ClockCause, ClockReport } from "../protocol/server/entry-clock.ts";
 export type { RateName, Rates } from "../protocol/server/rates.ts";
 export type { ServerReport } from "../protocol/server/server-events.ts";

@@ -35,11 +35,11 @@ describeWithEtcd("a member after a deploy", () => {
     for (const name of ["c", "b", "a"] as const) await cluster.stop(name);
     const stateMachine = clubOf(second);
     let problem: string | undefined;
-    function* work() {
+    function* task() {
       while (problem === undefined) yield;
       return [problem];
     }
-    const begin = vi.spyOn(migratorOf(stateMachine)!, "build").mockReturnValue({ ...NO_BUILD, work: work() });
+    const begin = vi.spyOn(migratorOf(stateMachine)!, "build").mockReturnValue({ ...NO_BUILD, task: task() });
     const leader = await cluster.start("a", { stateMachine });
     await cluster.leader();
     const follower = await cluster.start("b", { stateMachine: clubOf(second) });

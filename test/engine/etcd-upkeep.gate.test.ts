@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import type { EngineReport } from "../../runtime/protocol/server/engine-report.ts";
+import type { EngineReport } from "../../runtime/protocol/server/engine-event.ts";
 import type { RequestFailure } from "../../runtime/storage/engine/etcd/client/etcd-api.ts";
 import type { EtcdStatus } from "../../runtime/storage/engine/etcd/client/etcd-client.ts";
 import { EtcdRequestError } from "../../runtime/storage/engine/etcd/client/etcd-failure.ts";

@@ -1,4 +1,4 @@
-import type { EngineReport } from "../../runtime/protocol/server/engine-report.ts";
+import type { EngineReport } from "../../runtime/protocol/server/engine-event.ts";
 import type { Application, Entry, Leadership, SnapshotRef } from "../../runtime/storage/engine/consensus.ts";
 
 /** An application that records all events. Its state is the list of all payloads. */

@@ -31,7 +31,7 @@ const allowances = {
 /** A link to a leader that accepts everything. */
 function newLink() {
   const call = () => vi.fn(async (..._: unknown[]): Promise<unknown> => true);
-  const gateway = { submit: call(), takeWork: call(), finishWork: call(), awaitsWork: () => false };
+  const gateway = { submit: call(), takeWork: call(), finishWork: call(), awaitsJobs: () => false };
   return { gateway, link: { connected: gateway, gateway: async () => gateway } as never };
 }
 

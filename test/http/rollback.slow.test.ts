@@ -4,9 +4,9 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { office, SENT } from "../support/office.ts";
 import { until } from "../support/until.ts";
+import { type AnyMessage, release } from "./job-releases.ts";
 import { built, type Member, pendingAt, startOffices } from "./offices.ts";
 import { watch, workIdOf } from "./stage.ts";
-import { type AnyMessage, release } from "./work-releases.ts";
 
 const shop = await release(2);
 const note = (id: string) => ({ note: { id, user: "", text: id } });

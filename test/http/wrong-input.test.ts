@@ -86,16 +86,16 @@ test("a poll whose caller has already left takes no job", async () => {
 });
 
 test("a report that waits for a migration extends its job once, and no job of another type", async () => {
-  const extendWork = vi.fn();
+  const extendJob = vi.fn();
   const gateway = { kindOf: () => "Letter", isAttemptOver: () => false };
-  const reports = new WaitingReports(gateway as never, { gateway: async () => ({ extendWork }) } as never, {} as never);
+  const reports = new WaitingReports(gateway as never, { gateway: async () => ({ extendJob }) } as never, {} as never);
   for (const [workId, ask] of [
     [1, "Call"],
     [2, "Letter"],
     [2, "Letter"],
   ])
     await reports.refused({ attempt: { workId, attempt: 1 }, flow: { ask } } as never, {} as never);
-  expect(extendWork.mock.calls.map(([{ workId }]) => workId)).toEqual([2]);
+  expect(extendJob.mock.calls.map(([{ workId }]) => workId)).toEqual([2]);
 });
 
 test("a request that was destroyed before the API reads it is a bad request", async () => {

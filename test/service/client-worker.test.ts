@@ -9,7 +9,7 @@ import { until } from "../support/until.ts";
 import { bytesOf, openWorkshop, textOf, Workshop } from "./workshop.ts";
 
 /** Adds a job whose time limit is beyond the test's own, unless the options set one. */
-function addWork(client: Client, text: string, options: WorkOptions = {}): Promise<Uint8Array> {
+function addJob(client: Client, text: string, options: WorkOptions = {}): Promise<Uint8Array> {
   return client.submit(bytesOf(`work job ${text} ${JSON.stringify({ timeoutMs: 1e9, retryAfterMs: 0, ...options })}`));
 }
 
@@ -23,7 +23,7 @@ function heldHandler() {
 
 test("a handler's result reaches the state machine, and a throw fails one attempt", async () => {
   const { open, machine } = await openWorkshop();
-  await addWork(await open(), "a");
+  await addJob(await open(), "a");
   const worker: Client = await open({
     jobs: {
       async job(piece, { attempt, workId }) {
@@ -60,7 +60,7 @@ test("handlers that end in one turn report in one frame, even if their worker cl
   await using _server = await startServer(options);
   const { started, work } = heldHandler();
   await using worker = await connect({ members, transport, jobs: work, jobConcurrency: 30 });
-  for (let job = 0; job < 30; job++) await addWork(worker, `${job}`);
+  for (let job = 0; job < 30; job++) await addJob(worker, `${job}`);
   await until(() => started.length === 30);
 
   for (const { finish } of started.splice(0, 20)) finish();
@@ -80,7 +80,7 @@ test.each<[string, () => unknown, string | RegExp]>([
   ["a long and broken text", () => Promise.reject(`\ud800${"😀".repeat(9_999)}`), /: \ufffd(😀){255}$/u],
 ])("the state machine learns why the last attempt failed: %s", async (_, job, problem) => {
   const { open, machine } = await openWorkshop();
-  await addWork(await open({ jobs: { job: job as () => void } }), "a", { attemptsMax: 2 });
+  await addJob(await open({ jobs: { job: job as () => void } }), "a", { attemptsMax: 2 });
   await until(() => machine.ends.length > 0);
   expect(machine.ends[0]).toContain("a failed in attempt 2");
   expect(machine.ends[0]).toMatch(problem);
@@ -91,7 +91,7 @@ test.each<[string, () => unknown, string]>([
   ["is too long", () => new Uint8Array(limits.payloadBytesMax + 1), "the limit is 1048576"],
 ])("a job whose result %s is not done again", async (_, job, problem) => {
   const { open, machine } = await openWorkshop();
-  await addWork(await open({ jobs: { job: job as () => void } }), "a", { attemptsMax: 2 });
+  await addJob(await open({ jobs: { job: job as () => void } }), "a", { attemptsMax: 2 });
   await until(() => machine.ends.length > 0);
   expect(machine.ends[0]).toContain("a failed in attempt 1");
   expect(machine.ends[0]).toContain(problem);
@@ -102,7 +102,7 @@ test.each([undefined, 3, 1_000])("a worker with a jobConcurrency of %s runs that
   const count = jobConcurrency ?? 1;
   const { started, work } = heldHandler();
   const worker = await open({ jobs: work, jobConcurrency });
-  await Promise.all(Array.from({ length: count + 1 }, (_, index) => addWork(worker, `p${index}`)));
+  await Promise.all(Array.from({ length: count + 1 }, (_, index) => addJob(worker, `p${index}`)));
   await worker.query(bytesOf("count"));
   await expect.poll(() => started.length).toBe(count);
   for (const { finish } of started) finish();
@@ -113,7 +113,7 @@ test("the successor of a cancelled job waits for its handler", async () => {
   const { open } = await openWorkshop();
   const { started, work, texts } = heldHandler();
   const worker = await open({ jobs: work });
-  await Promise.all([addWork(worker, "a"), addWork(worker, "b")]);
+  await Promise.all([addJob(worker, "a"), addJob(worker, "b")]);
   await until(() => started.length === 1);
   await worker.submit(bytesOf(`cancel ${started[0]?.workId}`));
   await worker.query(bytesOf("count"));
@@ -126,7 +126,7 @@ test("a cancel fires the signal, and the next job goes to a worker with a free p
   const { open, machine } = await openWorkshop();
   const { started, work, texts } = heldHandler();
   const busy = await open({ jobs: work });
-  await Promise.all([addWork(busy, "a"), addWork(busy, "b", { attemptsMax: 1 })]);
+  await Promise.all([addJob(busy, "a"), addJob(busy, "b", { attemptsMax: 1 })]);
   await until(() => started.length === 1);
   await busy.submit(bytesOf(`cancel ${started[0]?.workId}`));
   await open({ jobs: { job: (piece) => piece } });
@@ -139,7 +139,7 @@ test("the signal fires at the time limit, and a handler that hangs blocks no oth
   const { open, machine } = await openWorkshop({ sessionTimeoutMs: 900_000 });
   const { started, work, texts } = heldHandler();
   const worker = await open({ jobs: work, keepAliveIntervalMs: 800_000 });
-  await Promise.all([addWork(worker, "hangs", { timeoutMs: 500, attemptsMax: 1 }), addWork(worker, "good")]);
+  await Promise.all([addJob(worker, "hangs", { timeoutMs: 500, attemptsMax: 1 }), addJob(worker, "good")]);
   await expect.poll(texts).toContain("good");
   expect(started[0]?.signal.reason).toMatchObject({ code: "ERR_TIMEOUT" });
   for (const { finish } of started) finish();
@@ -152,7 +152,7 @@ test("a job runs once over lost connections, and its outcome waits for the next 
   const { open, openBehindProxy, proxy, machine } = await openWorkshop();
   const { started, work, texts } = heldHandler();
   const worker = await openBehindProxy({ jobs: work });
-  await addWork(await open(), "a");
+  await addJob(await open(), "a");
   await until(() => started.length === 1);
   proxy.cut();
   await worker.query(bytesOf("count"));
@@ -170,7 +170,7 @@ test("close() stops the handlers, and their attempts count", async () => {
   const { open, machine } = await openWorkshop();
   const { started, work } = heldHandler();
   const worker = await open({ jobs: work });
-  await addWork(worker, "a", { attemptsMax: 1 });
+  await addJob(worker, "a", { attemptsMax: 1 });
   await until(() => started.length === 1);
   await worker.close();
   expect(started[0]?.signal.reason).toMatchObject({ code: "ERR_CLOSED" });
@@ -181,10 +181,10 @@ test("drain() lets the handlers end, and leaves the other jobs their attempts", 
   const { open, machine, sessionCount } = await openWorkshop();
   const { started, work, texts } = heldHandler();
   const [worker, client] = [await open({ jobs: work, jobConcurrency: 2 }), await open()];
-  await addWork(client, "a", { attemptsMax: 1 });
+  await addJob(client, "a", { attemptsMax: 1 });
   await until(() => started.length === 1);
   const drained = worker.drain();
-  for (const text of ["b", "c"]) await addWork(client, text, { attemptsMax: 1 });
+  for (const text of ["b", "c"]) await addJob(client, text, { attemptsMax: 1 });
   await worker.query(bytesOf("count"));
   started[0]?.finish();
   await drained;
@@ -197,7 +197,7 @@ test("the end of its session stops a handler, and the renewed session gets the n
   const { open, sessionCount } = await openWorkshop();
   const { started, work } = heldHandler();
   const worker = await open({ jobs: work, renewSession: true, sessionTimeoutMs: 1_000 });
-  await addWork(worker, "a");
+  await addJob(worker, "a");
   await until(() => started.length === 1);
   await worker.disconnect();
   await until(() => sessionCount() === 0);

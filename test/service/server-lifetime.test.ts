@@ -18,7 +18,7 @@ import {
 import { memoryEngine } from "hawser/server/memory";
 import { createZmtpTransport } from "hawser/transport/zmtp";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { deliverReports } from "../../runtime/server/member/report-delivery.ts";
+import { deliverEvents } from "../../runtime/server/member/event-delivery.ts";
 import { deferred } from "../../runtime/shared/shell/deferred.ts";
 import { freePort } from "../support/child-server.ts";
 import { Notebook } from "../support/notebook.ts";
@@ -193,7 +193,7 @@ describe("the engine's", () => {
 
   test("problems reach standard error if nothing else takes them, once for each kind", () => {
     const lines: string[] = [];
-    const deliver = deliverReports(undefined, undefined, (line) => lines.push(line));
+    const deliver = deliverEvents(undefined, undefined, (line) => lines.push(line));
     for (const report of [...reports, ...reports]) deliver(report);
     deliver({ type: "engineProblem", problem: "no file can be made" });
     expect(lines).toHaveLength(reports.length);

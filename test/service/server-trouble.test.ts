@@ -11,7 +11,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { expect, onTestFinished, test } from "vitest";
 import { limits } from "../../runtime/limits.ts";
-import { deliverReports } from "../../runtime/server/member/report-delivery.ts";
+import { deliverEvents } from "../../runtime/server/member/event-delivery.ts";
 import { newDirectory } from "../support/directories.ts";
 import { Journal } from "../support/journal.ts";
 import { until } from "../support/until.ts";
@@ -65,7 +65,7 @@ test("a client that is refused for the sake of a full disk is told so", async ()
 
 test("reports that nobody takes warn once for each kind of trouble", () => {
   const warnings: string[] = [];
-  const deliver = deliverReports(undefined, undefined, (text) => warnings.push(text));
+  const deliver = deliverEvents(undefined, undefined, (text) => warnings.push(text));
   deliver({ type: "sessionCreated", sessionId: "s1" });
   for (let count = 0; count < 3; count++) deliver({ type: "commitFailed", error: new Error("the disk is full") });
   deliver({ type: "failed", error: new Error("the data directory is gone") });
@@ -81,7 +81,7 @@ test("an onReport that throws harms nobody", () => {
   const broken = () => {
     throw new Error("no such file");
   };
-  const deliver = deliverReports(
+  const deliver = deliverEvents(
     broken,
     ({ type }) => logged.push(type),
     (text) => warnings.push(text),

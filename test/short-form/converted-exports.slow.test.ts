@@ -32,7 +32,7 @@ test.each([1, 2, 3] as const)(
       row: JSON.parse([...linesOf(stateList("rows", inspection, new URLSearchParams("table=orders")))].join("")),
       isMixed: inspection.tables().find(({ name }) => name === "orders")?.isClosed,
     });
-    const scheduled = { timerAt: () => undefined, timers: () => [], work: () => [] };
+    const scheduled = { timerAt: () => undefined, timers: () => [], jobs: () => [] };
     const online = new ServiceInspection(databaseOf(definition), new ServiceMessages(definition), scheduled);
     expect(exported(online)).toEqual({ row: rows[2], isMixed: false });
     const offline = new StoredInspection(databaseOf(stored), stored, scheduled);

@@ -130,15 +130,15 @@ export class ScriptedTable {
   }
 }
 
-/** The record of a new session. With `workMax` it reports on its attempts. */
+/** The record of a new session. With `jobsMax` it reports on its attempts. */
 export function session(
   sessionId: string,
   capabilities: readonly string[] = [],
-  workMax?: number,
+  jobsMax?: number,
   owner?: string,
 ): LogRecord {
   const stated = capabilities.map((name) => [name, "1"]);
-  if (workMax !== undefined) stated.push(["zraft-work-max", String(workMax)]);
+  if (jobsMax !== undefined) stated.push(["zraft-work-max", String(jobsMax)]);
   return { type: "CreateSession", sessionId, nonce: 1n, capabilities: Object.fromEntries(stated), owner };
 }
 

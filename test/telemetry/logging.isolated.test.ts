@@ -6,7 +6,7 @@ import { clientLog } from "../../runtime/client/client-log.ts";
 import { limits } from "../../runtime/limits.ts";
 import { serverLog } from "../../runtime/operations/monitoring/server-log.ts";
 import { limitError } from "../../runtime/protocol/replicated/limits.ts";
-import { reportOfThrown } from "../../runtime/protocol/replicated/state-machine-report.ts";
+import { eventOfThrown } from "../../runtime/protocol/replicated/state-machine-event.ts";
 import type { ServerReport } from "../../runtime/protocol/server/server-events.ts";
 import type { Logger } from "../../runtime/shared/telemetry/logging.ts";
 import { WireError } from "../../runtime/wire/index.ts";
@@ -36,7 +36,7 @@ function serving(logger: Logger, logSessionIds = false, now = () => 0): (report:
 describe("a server's log", () => {
   test("names the limit that has refused a command", () => {
     const { logger, lines } = keeping();
-    serving(logger)(reportOfThrown("apply", "s1", 7, limitError("tablesBytesMax", "the tables are full")));
+    serving(logger)(eventOfThrown("apply", "s1", 7, limitError("tablesBytesMax", "the tables are full")));
     expect(lines).toMatchObject([
       { level: "warn", message: "a limit refused a command", limit: "tablesBytesMax", problem: "the tables are full" },
     ]);

@@ -38,7 +38,7 @@ import { arrow, formatClientMessage, formatValue, parseServerMessage, versionOf,
  *     subscribe ID PAYLOAD          it begins one that takes every answer
  *     next ID                       it waits for an answer of that watch
  *     unwatch ID                    it ends the watch
- *     done WORK RESULT              the handler of a job returns; workMax=N makes the client a worker
+ *     done WORK RESULT              the handler of a job returns; jobsMax=N makes the client a worker
  *     throw WORK PROBLEM            it throws
  *     extend WORK 10s               it asks for more time
  *     ping                          the application asks for a keep-alive
@@ -186,7 +186,7 @@ export function clientConversation(): (command: string) => readonly string[] {
         if (request === undefined) throw new Error(`"${command}": that work was not started`);
         const done = { type: "Done", result: new TextEncoder().encode(option) } as const;
         const outcome = verb === "done" ? done : ({ type: "Failed", problem: option ?? "" } as const);
-        return step({ type: "workEnded", request, outcome });
+        return step({ type: "jobEnded", request, outcome });
       }
       case "extend": {
         const request = started.get(Number(argument));
@@ -196,7 +196,7 @@ export function clientConversation(): (command: string) => readonly string[] {
             `work ${argument} ${typeof left === "number" ? `has ${left} ms` : `is not extended: ${(left as RequestError).code}`}`,
           );
         return step({
-          type: "extendWork",
+          type: "extendJob",
           request,
           extension: extensionOf(request, parseDuration(option ?? "")),
           settle,

@@ -30,10 +30,15 @@ function begin(own: Partial<GateParts> = {}) {
   const stays = new AccessReviews(gate, limits);
   onTestFinished(() => stays.stop());
   const endings = new Map<string, Ending["type"]>();
-  function keep(user: string, again: () => Finding | Promise<Finding>, more: Partial<Proof> = {}, work: string[] = []) {
+  function keep(
+    user: string,
+    again: () => Finding | Promise<Finding>,
+    more: Partial<Proof> = {},
+    jobTypes: string[] = [],
+  ) {
     const proof = { claims: "worker", again: async () => again(), ...more };
     const identified = gate.enter({ address: undefined, publicKey: undefined, user }, proof.claims);
-    const stay = { identified, proof, work, end: ({ type }: Ending) => void endings.set(user, type) };
+    const stay = { identified, proof, jobTypes, end: ({ type }: Ending) => void endings.set(user, type) };
     stays.keep(stay);
     return stay;
   }

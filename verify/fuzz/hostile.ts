@@ -129,8 +129,8 @@ export function examineAttack(target: Target, decoded: Decoded, attack: Attack):
     requireSameRefusal(target, attacked, outcome.error);
     return;
   }
-  const workMax = WORK_BASE + WORK_PER_BYTE * outcome.value.length;
-  const back = attempt(target, workMax, () => target.decode(outcome.value));
+  const jobsMax = WORK_BASE + WORK_PER_BYTE * outcome.value.length;
+  const back = attempt(target, jobsMax, () => target.decode(outcome.value));
   requireThat("value" in back, "what was encoded cannot be decoded");
   requireFaithful(target, back.value.message, attack);
   const next = attempt(target, HOSTILE_WORK_MAX, () => target.encode(back.value));

@@ -14,11 +14,11 @@ export type Outcome<Value> = { readonly value: Value } | { readonly error: unkno
  * the message if there is one.
  */
 export function examineFrame(target: Target, frame: Uint8Array): Decoded | undefined {
-  const workMax = WORK_BASE + WORK_PER_BYTE * frame.length;
+  const jobsMax = WORK_BASE + WORK_PER_BYTE * frame.length;
   const before = frame.slice();
-  const outcome = attempt(target, workMax, () => target.decode(frame));
+  const outcome = attempt(target, jobsMax, () => target.decode(frame));
   const surrounded = amidOtherBytes(frame);
-  const again = attempt(target, workMax, () => target.decode(surrounded));
+  const again = attempt(target, jobsMax, () => target.decode(surrounded));
   requireThat(Buffer.compare(frame, before) === 0, "decoding changes the frame");
   if ("error" in outcome) {
     requireWireFault(target, outcome.error, frame.length);
@@ -30,7 +30,7 @@ export function examineFrame(target: Target, frame: Uint8Array): Decoded | undef
     "bytes around the frame change the message",
   );
   requireViews(outcome.value.message, frame);
-  requireRoundTrip(target, outcome.value, frame, workMax);
+  requireRoundTrip(target, outcome.value, frame, jobsMax);
   return outcome.value;
 }
 
@@ -38,8 +38,8 @@ export function examineFrame(target: Target, frame: Uint8Array): Decoded | undef
  * Runs a part of an execution with a limit on its work. Exceeding the limit, and any error other than a WireError, is a
  * violation.
  */
-export function attempt<Value>(target: Target, workMax: number, run: () => Value): Outcome<Value> {
-  target.work.allow(workMax);
+export function attempt<Value>(target: Target, jobsMax: number, run: () => Value): Outcome<Value> {
+  target.work.allow(jobsMax);
   try {
     return { value: run() };
   } catch (error) {
@@ -74,21 +74,21 @@ export function isSameError(a: unknown, b: unknown): boolean {
 }
 
 /** Encodes a message in all possible ways, which must give the same bytes. `frame` is the result of `encode`. */
-export function requireSameBytes(target: Target, decoded: Decoded, frame: Uint8Array, workMax: number): void {
+export function requireSameBytes(target: Target, decoded: Decoded, frame: Uint8Array, jobsMax: number): void {
   const { length } = frame;
-  const size = attempt(target, workMax, () => target.byteLength(decoded));
+  const size = attempt(target, jobsMax, () => target.byteLength(decoded));
   requireThat("value" in size && size.value === length, `byteLengthOf is not ${length}`);
-  const second = attempt(target, workMax, () => target.encode(decoded));
+  const second = attempt(target, jobsMax, () => target.encode(decoded));
   requireThat("value" in second && Buffer.compare(second.value, frame) === 0, "encoding twice gives other bytes");
   requireThat(!isOverlapping(frame, second.value), "two results share bytes");
   const tight = new Uint8Array(ODD_OFFSET + length).fill(FILLER);
-  requireWritten(target, decoded, frame, tight, ODD_OFFSET, workMax);
+  requireWritten(target, decoded, frame, tight, ODD_OFFSET, jobsMax);
   // Also writes the message twice into one buffer that has space for its longest form.
   const roomy = new Uint8Array(ODD_OFFSET + 5 * length + 64).fill(FILLER);
-  requireWritten(target, decoded, frame, roomy, ODD_OFFSET, workMax);
-  requireWritten(target, decoded, frame, roomy, ODD_OFFSET + length, workMax);
+  requireWritten(target, decoded, frame, roomy, ODD_OFFSET, jobsMax);
+  requireWritten(target, decoded, frame, roomy, ODD_OFFSET + length, jobsMax);
   const short = new Uint8Array(ODD_OFFSET + length - 1);
-  const refused = attempt(target, workMax, () => target.encodeInto(decoded, short, ODD_OFFSET));
+  const refused = attempt(target, jobsMax, () => target.encodeInto(decoded, short, ODD_OFFSET));
   requireThat(
     "error" in refused && (refused.error as WireFault).path === "frame",
     "encodeInto takes too short a target",
@@ -102,11 +102,11 @@ function requireWritten(
   frame: Uint8Array,
   memory: Uint8Array,
   offset: number,
-  workMax: number,
+  jobsMax: number,
 ): void {
   const expected = memory.slice();
   expected.set(frame, offset);
-  const end = attempt(target, workMax, () => target.encodeInto(decoded, memory, offset));
+  const end = attempt(target, jobsMax, () => target.encodeInto(decoded, memory, offset));
   requireThat(
     "value" in end && end.value === offset + frame.length,
     `encodeInto does not end at ${offset + frame.length}`,
@@ -126,8 +126,8 @@ const ODD_OFFSET = 7;
 const FILLER = 0xee;
 
 /** Checks that a decoded message can be encoded, and is unchanged after decoding again. */
-function requireRoundTrip(target: Target, decoded: Decoded, frame: Uint8Array, workMax: number): void {
-  const encoded = attempt(target, workMax, () => target.encode(decoded));
+function requireRoundTrip(target: Target, decoded: Decoded, frame: Uint8Array, jobsMax: number): void {
+  const encoded = attempt(target, jobsMax, () => target.encode(decoded));
   if ("error" in encoded) {
     requireWireFault(target, encoded.error, frame.length);
     const { path, message } = encoded.error;
@@ -140,13 +140,13 @@ function requireRoundTrip(target: Target, decoded: Decoded, frame: Uint8Array, w
     return;
   }
   requireCanonical(target, decoded.message, encoded.value, frame);
-  requireSameBytes(target, decoded, encoded.value, workMax);
-  const back = attempt(target, workMax, () => target.decode(encoded.value));
+  requireSameBytes(target, decoded, encoded.value, jobsMax);
+  const back = attempt(target, jobsMax, () => target.decode(encoded.value));
   requireThat("value" in back, "what was encoded cannot be decoded");
   requireThat(isDeepStrictEqual(back.value, decoded), "what was encoded decodes to another message");
-  const next = attempt(target, workMax, () => target.encode(back.value));
+  const next = attempt(target, jobsMax, () => target.encode(back.value));
   requireThat("value" in next && Buffer.compare(next.value, encoded.value) === 0, "encoding is not stable");
-  const longer = attempt(target, workMax, () => target.decode(Uint8Array.of(...encoded.value, 0)));
+  const longer = attempt(target, jobsMax, () => target.decode(Uint8Array.of(...encoded.value, 0)));
   const isSame = "value" in longer && isDeepStrictEqual(longer.value, decoded);
   requireThat(
     isSame === target.traits.ignoresTrailing,

@@ -21,9 +21,9 @@ export function withBatchedMigrations<Machine extends StateMachine>(
   migrator.build = (input) => {
     if ((input.checks?.mode as string) !== "Ordered") return build.call(migrator, input);
     // A build first checks what the schema and the former migration allow.
-    const first = build.call(migrator, input).work.next();
+    const first = build.call(migrator, input).task.next();
     return {
-      work: noWork(first.value),
+      task: emptyTask(first.value),
       steps: [],
       progress: { doneRows: 0, totalRows: 0 },
       activate() {},
@@ -43,7 +43,7 @@ export function servingOlder<Machine extends StateMachine>(machine: Machine): Ma
 }
 
 /** A build without rows, which has these problems. */
-export function* noWork(problems: readonly string[] = []): Generator<undefined, readonly string[], undefined> {
+export function* emptyTask(problems: readonly string[] = []): Generator<undefined, readonly string[], undefined> {
   yield;
   return problems;
 }

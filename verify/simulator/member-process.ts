@@ -542,7 +542,7 @@ export class MemberProcess extends SimulatedProcess {
         return;
       case "wake":
         // The leader also asks for entries for its decisions about jobs.
-        if (this.replicated.work.counts.size === 0)
+        if (this.replicated.jobs.counts.size === 0)
           this.#wakeUnixMs = this.replicated.nextDeadlineUnixMs ?? Number.POSITIVE_INFINITY;
         return;
       case "awaitTurn":

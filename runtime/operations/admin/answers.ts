@@ -53,7 +53,7 @@ export interface ServiceAnswer {
   readonly keys: number;
   readonly watches: number;
   /** The job types with the most unfinished jobs, by name. */
-  readonly work: readonly WorkRow[];
+  readonly work: readonly JobTypeRow[];
   /** Number of all job types with unfinished jobs. */
   readonly workKinds: number;
   readonly workUnfinished: number;
@@ -148,7 +148,7 @@ export interface TimerRow {
 }
 
 /** The unfinished jobs of one job type. */
-export interface WorkRow {
+export interface JobTypeRow {
   readonly capability: string;
   readonly delayed: number;
   readonly waiting: number;

@@ -159,6 +159,6 @@ function gauge(name: CollectedName, value?: string): SeriesSource {
   return { kind: "gauge", of: value === undefined ? { name } : { name, values: [value] } };
 }
 
-function quantile(of: HistogramName, share: number): SeriesSource {
-  return { kind: "quantile", of, quantile: share };
+function quantile(of: HistogramName, fraction: number): SeriesSource {
+  return { kind: "quantile", of, quantile: fraction };
 }

@@ -1,5 +1,5 @@
 import type { ServiceStatus } from "../monitoring/service-status.ts";
-import type { ServiceAnswer, WorkRow } from "./answers.ts";
+import type { JobTypeRow, ServiceAnswer } from "./answers.ts";
 import { limits } from "./limits.ts";
 
 /**
@@ -18,7 +18,7 @@ export function serviceAnswer({ work, failedAttempts, nextDeadlineUnixMs, ...cou
   };
 }
 
-function sizeOf({ delayed, waiting, running }: WorkRow): number {
+function sizeOf({ delayed, waiting, running }: JobTypeRow): number {
   return delayed + waiting + running;
 }
 

@@ -46,7 +46,7 @@ export interface ShippingMember extends GuardedStore, Pick<KeepingMember, "dataD
   spareBytes(): number | undefined;
   /** Stops the server. */
   fail(error: Error): void;
-  report(report: ServerReport): void;
+  report(event: ServerReport): void;
 }
 
 /** Connects `ShipperCore` with a member and an archive. No command ever waits for it. */

@@ -40,11 +40,11 @@ export interface HandlerMeasurements extends CallMeasurements {
 export class CallMeter implements CallWatcher {
   /** By the handlers' numbers. */
   readonly #meters: readonly Meter[];
-  readonly #report: (report: ServerReport) => void;
+  readonly #report: (event: ServerReport) => void;
   /** The problems and lines that were reported. */
   readonly #leftovers = new Set<string>();
 
-  constructor(service: Migrator, report: (report: ServerReport) => void) {
+  constructor(service: Migrator, report: (event: ServerReport) => void) {
     this.#report = report;
     this.#meters = service.watchCalls(this).map(newMeter);
   }

@@ -54,11 +54,11 @@ export class CapacityMonitor {
   }
 
   #sizes(): readonly (Omit<ReachedLimit, "isHeap"> & { readonly size: number })[] {
-    const { workCount, workBytes, timerBytes } = this.#replicated.usage;
+    const { workCount, jobBytes, timerBytes } = this.#replicated.usage;
     return [
       { part: "tables", limit: "tablesBytesMax", size: this.#service?.rowBytes ?? 0 },
       { part: "jobs", limit: "workPendingMax", size: workCount },
-      { part: "jobs", limit: "workPendingBytesMax", size: workBytes },
+      { part: "jobs", limit: "workPendingBytesMax", size: jobBytes },
       { part: "failedJobs", limit: "workPendingBytesMax", size: this.#service?.system?.figures.failedJobBytes ?? 0 },
       { part: "timers", limit: "timersBytesMax", size: timerBytes },
     ];

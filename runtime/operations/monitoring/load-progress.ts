@@ -8,12 +8,12 @@ import type { Loading } from "./server-status.ts";
 
 /** Follows a member while it loads its state, so that probes and operators can tell a long start from a hang. */
 export class LoadProgressMonitor {
-  readonly #onReport: (report: ServerReport) => void;
+  readonly #onReport: (event: ServerReport) => void;
   readonly #alarm = new Alarm(() => this.#check());
   #progress: LoadProgress | undefined;
   #advancedAt = 0;
 
-  constructor(onReport: (report: ServerReport) => void) {
+  constructor(onReport: (event: ServerReport) => void) {
     this.#onReport = onReport;
   }
 

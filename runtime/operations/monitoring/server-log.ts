@@ -1,4 +1,4 @@
-import { isForeignError } from "../../protocol/replicated/state-machine-report.ts";
+import { isForeignError } from "../../protocol/replicated/state-machine-event.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { keysLimit } from "../../protocol/shared/overload.ts";
@@ -10,18 +10,18 @@ import { causesOf, classOf, loggedError, loggedFailure, messageOf } from "../../
 import { keptAdvice, loggedText, loggedTimer } from "../../shared/telemetry/logged-text.ts";
 import { type Lines, Log, type LoggingOptions, safeLogger } from "../../shared/telemetry/logging.ts";
 
-/** Logs a server's reports. */
+/** Logs a server's events. */
 export interface ServerLog {
-  (report: ServerReport): void;
+  (event: ServerReport): void;
   /** Logs the counts of suppressed lines. Called when the server stops. */
   flush(): void;
-  /** Logs why a transport has ended a connection. Any peer can cause that, so it is neither a report nor a warning. */
+  /** Logs why a transport has ended a connection. Any peer can cause that, so it is neither an event nor a warning. */
   droppedConnection(reason: string): void;
   stateMoves(progress: { readonly to: string; readonly doneBytes: number }): void;
 }
 
 /**
- * Creates a function that logs a server's reports. No line contains payloads or secret keys. An error's message may contain
+ * Creates a function that logs a server's events. No line contains payloads or secret keys. An error's message may contain
  * them, so if the error goes to a caller, the log shows only its class and code. Errors of timers and jobs have no caller,
  * and the messages of built-in classes are logged without what looks like a secret. Events that a hostile peer can cause at will are
  * rate-limited, and a line gives the number of suppressed ones.

@@ -33,7 +33,7 @@ export interface ServerStatus {
   readonly lacksSnapshot?: boolean;
   /**
    * Why commands are not committed at present, although queries may work: the store lacks space, a write hangs, or the
-   * last commit failed for another reason, which the report `commitFailed` gives. Left out if there is no such problem.
+   * last commit failed for another reason, which the event `commitFailed` gives. Left out if there is no such problem.
    */
   readonly commitProblem?: "storageFull" | "storageStalls" | "failed";
   /** The active version of the state machine. Left out if the server does not know. */

@@ -1,4 +1,4 @@
-import type { EngineReport } from "../../protocol/server/engine-report.ts";
+import type { EngineReport } from "../../protocol/server/engine-event.ts";
 import type { ServerReport } from "../../protocol/server/server-events.ts";
 import type { ServerLoad } from "../../protocol/server/server-load.ts";
 import type { ServerTally } from "../../protocol/server/server-tally.ts";
@@ -37,7 +37,7 @@ export class ServerTelemetry {
   readonly #telemetry: Telemetry;
   readonly #server: MeasuredServer;
   readonly #engine: TimedEngine;
-  readonly #counts = new ReportCounts();
+  readonly #counts = new EventCounts();
   #recorder: Recorder | undefined;
   #times: EngineTimes | undefined;
   #proposed: ((seconds: number) => void) | undefined;
@@ -63,9 +63,9 @@ export class ServerTelemetry {
     return {
       ...options,
       engine: this.#engine,
-      onReport: (report) => {
-        this.#counts.add(report);
-        onReport(report);
+      onReport: (event) => {
+        this.#counts.add(event);
+        onReport(event);
       },
     };
   }
@@ -206,11 +206,11 @@ export class ServerTelemetry {
 /** The options that telemetry replaces. */
 type WatchedOptions = {
   readonly engine: ConsensusEngine;
-  readonly onReport: (report: ServerReport) => void;
+  readonly onReport: (event: ServerReport) => void;
 };
 
-/** Counts a server's reports. The counters only grow. */
-class ReportCounts {
+/** Counts a server's events. The counters only grow. */
+class EventCounts {
   #created = 0;
   #continued = 0;
   #leaderships = 0;
@@ -262,8 +262,8 @@ class ReportCounts {
   readonly #divergences = { self: { count: 0, index: 0 }, other: { count: 0, index: 0 } };
   readonly #rateLimits = new Map<string, RateLimit>();
 
-  add(report: ServerReport): void {
-    switch (report.type) {
+  add(event: ServerReport): void {
+    switch (event.type) {
       case "sessionCreated":
         this.#created += 1;
         return;
@@ -274,7 +274,7 @@ class ReportCounts {
         this.#leaderships += 1;
         return;
       case "sessionEnded":
-        this.#ended[report.reason] += 1;
+        this.#ended[event.reason] += 1;
         return;
       case "malformedFrame":
         this.#faults.malformed_frame += 1;
@@ -291,8 +291,8 @@ class ReportCounts {
       case "overloaded":
         // Overload alerts are about the whole server, so a caller that only exceeds its own quota is counted
         // separately.
-        if (report.account === undefined) this.#overloads[limitOf(report.limit)] += 1;
-        else this.#refusedForQuota(report.limit);
+        if (event.account === undefined) this.#overloads[limitOf(event.limit)] += 1;
+        else this.#refusedForQuota(event.limit);
         return;
       case "connectionRefused":
         this.#connectionsRefused += 1;
@@ -307,22 +307,22 @@ class ReportCounts {
         this.#unauthorized.not_owner += 1;
         return;
       case "rateLimited":
-        this.#rateLimited(report.rate, report.scope);
-        if (report.scope === "client") this.#refusedForQuota(report.rate);
+        this.#rateLimited(event.rate, event.scope);
+        if (event.scope === "client") this.#refusedForQuota(event.rate);
         return;
       case "backupTaken":
         this.#backedUpAt = performance.now();
         return;
       case "diverged":
         this.#divergences.self.count += 1;
-        this.#divergences.self.index ||= report.index;
+        this.#divergences.self.index ||= event.index;
         return;
       case "memberDiverged":
         this.#divergences.other.count += 1;
-        this.#divergences.other.index = report.index;
+        this.#divergences.other.index = event.index;
         return;
       default: // Other reports of the server occur once, or their subject can be read from the server.
-        if (Object.hasOwn(this.#ofEngine, report.type)) this.#ofEngine[report.type as EngineReport["type"]] += 1;
+        if (Object.hasOwn(this.#ofEngine, event.type)) this.#ofEngine[event.type as EngineReport["type"]] += 1;
     }
   }
 

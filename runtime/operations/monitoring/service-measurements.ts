@@ -14,7 +14,7 @@ export function collectService(
   { replicated, endpoint }: OwnLimits,
 ): void {
   for (const state of ["delayed", "waiting", "running"] as const) {
-    const count = status.work.reduce((sum, work) => sum + work[state], 0);
+    const count = status.work.reduce((sum, jobs) => sum + jobs[state], 0);
     observe("hawser.server.work", count, { state });
   }
   for (const outcome of ["done", "retried", "failed"] as const) {

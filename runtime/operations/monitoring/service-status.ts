@@ -76,7 +76,7 @@ export class ServiceMonitor {
     replicated: ReplicatedState,
     machine: StateMachine,
     heap: HeapBudget,
-    report: (report: ServerReport) => void,
+    report: (event: ServerReport) => void,
   ) {
     const service = migratorOf(machine);
     this.#calls = service && new CallMeter(service, report);
@@ -100,13 +100,13 @@ export class ServiceMonitor {
 
   status(watches: WatchLoad): ServiceStatus {
     const { figures, nextDeadlineUnixMs } = this.#replicated;
-    const work = Array.from(figures.work, ([capability, { delayed, waiting, running }]) => {
+    const jobs = Array.from(figures.work, ([capability, { delayed, waiting, running }]) => {
       return { capability: this.#replicated.jobTypeOf(capability), delayed, waiting, running };
     });
     const memory = typeof this.#machine.tableMemory === "function" ? this.#machine.tableMemory() : undefined;
     const tables = memory && { ...memory, bytesMax: this.#replicated.limits.own.tablesBytesMax };
     const heap = this.#heap.load;
-    const own = { nextDeadlineUnixMs, tables, heap, work, failedAttempts: this.#failures };
+    const own = { nextDeadlineUnixMs, tables, heap, work: jobs, failedAttempts: this.#failures };
     return { ...figures, ...watches, ...own, ...this.#ofService() };
   }
 

@@ -35,13 +35,13 @@ export class WorkerMonitor {
   /** `hasWorker`: whether a session takes jobs of this type, or an HTTP poll for it is open. */
   strandedJobs(hasWorker: (jobType: string) => boolean, now: number): readonly StrandedJobs[] {
     const stranded: StrandedJobs[] = [];
-    for (const [jobType, { waiting, running }] of this.#replicated.work.counts) {
+    for (const [jobType, { waiting, running }] of this.#replicated.jobs.counts) {
       if (stranded.length === TYPES_SHOWN_MAX) break;
       if (this.#replicated.jobPort?.unhandled?.has(jobType)) {
         stranded.push({ jobType, cause: "noHandler" });
         continue;
       }
-      if (waiting === 0 || running > 0 || this.#replicated.work.paused.has(jobType)) continue;
+      if (waiting === 0 || running > 0 || this.#replicated.jobs.paused.has(jobType)) continue;
       const polledAt = this.#polledAt.get(jobType) ?? Number.NEGATIVE_INFINITY;
       if (!hasWorker(jobType) && now - polledAt >= POLL_PAUSE_MAX_MS) {
         const isUnknown = this.#declaredTypes?.includes(jobType) === false;
@@ -53,7 +53,7 @@ export class WorkerMonitor {
 
   #hasUnreadable(jobType: string): boolean {
     const workId = this.#unreadable.get(jobType);
-    return workId !== undefined && this.#replicated.work.get(workId)?.stage === "Waiting";
+    return workId !== undefined && this.#replicated.jobs.get(workId)?.stage === "Waiting";
   }
 }
 

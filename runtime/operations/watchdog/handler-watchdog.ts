@@ -6,7 +6,7 @@ import type { Migrator } from "../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../protocol/shared/thrown-text.ts";
 import { collectGarbage, heapLimitBytes, oldGenerationBytes } from "../../shared/shell/heap-gauge.ts";
 import type { CallMarks } from "../../storage/engine/call-marks.ts";
-import type { HeldReports } from "./held-reports.ts";
+import type { HeldEvents } from "./held-events.ts";
 import type { QueryWatchdog } from "./query-watchdog.ts";
 import type { Findings } from "./thread-messages.ts";
 import { type CallOwner, watchdogThread } from "./watchdog-thread.ts";
@@ -15,7 +15,7 @@ import { warnAtOnce } from "./write-at-once.ts";
 export interface WatchedMember {
   /** The number by which the thread knows the member. */
   readonly number: number;
-  readonly reports: HeldReports;
+  readonly events: HeldEvents;
   /** Only a single server has marks. */
   readonly marks: CallMarks | undefined;
   readonly queries: QueryWatchdog | undefined;
@@ -51,7 +51,7 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
     const isInQuery = this.queries?.isInQuery === true;
     if (logged === undefined && !isInQuery) this.queries?.expect(handler.path);
     this.#running ??= handler.path;
-    member.reports.isHolding = true;
+    member.events.isHolding = true;
     const hasStopped = logged === undefined && !isDryRun && this.queries?.stuckHandlers.includes(handler.path) === true;
     const isCovered = logged === undefined && (isDryRun || this.#policy.covers(handler.path, this.#thread.awakeMs));
     const watched = {
@@ -73,11 +73,11 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
   }
 
   callEnded(): void {
-    const { reports } = this.#member;
+    const { events } = this.#member;
     this.#running = undefined;
     if (this.#thread.findings !== undefined) this.#withdraw(this.#thread.findings);
-    reports.isHolding = false;
-    if (reports.held.length > 0) reports.release();
+    events.isHolding = false;
+    if (events.held.length > 0) events.release();
   }
 
   interrupted({ problem }: Findings, top: CallableFunction): HandlerFault {
@@ -91,9 +91,9 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
   }
 
   beforeExit({ report }: Findings): void {
-    const { reports } = this.#member;
-    if (report !== undefined) reports.report(report);
-    this.#supervision.outsideHandler(() => reports.release());
+    const { events } = this.#member;
+    if (report !== undefined) events.report(report);
+    this.#supervision.outsideHandler(() => events.release());
   }
 
   /** The call has ended after all, and is about to be answered. No later process may skip it. */
@@ -108,7 +108,7 @@ export class HandlerWatchdog implements CallSupervisor, CallOwner {
       warnAtOnce(`the process aborts, because it cannot remove a call's mark from its store: ${textOfThrown(error)}`);
       process.abort();
     }
-    if (report !== undefined) member.reports.report({ ...report, skipCalls: undefined, advice: ENDED, hasEnded: true });
+    if (report !== undefined) member.events.report({ ...report, skipCalls: undefined, advice: ENDED, hasEnded: true });
     // What an interrupted call has left would hide the growth of the next one.
     if (problem !== undefined && oldGenerationBytes() > heapLimitBytes() / 2) collectGarbage("major");
   }

@@ -6,7 +6,7 @@ import type { ClientMessage, Member, MemberId } from "../../../generated/protoco
 import { QueryEvidence, type QueryVerdict, REFUSED_MINUTES } from "../../protocol/member/query-evidence.ts";
 import { PostponedQuery, type QuerySupervisor } from "../../protocol/replicated/call-watcher.ts";
 import { HandlerFault } from "../../protocol/replicated/handler-fault.ts";
-import { thrownIn } from "../../protocol/replicated/state-machine-report.ts";
+import { thrownIn } from "../../protocol/replicated/state-machine-event.ts";
 import type { PreparedWrite, QueryNoteStore } from "../../storage/engine/query-notes.ts";
 import { WireError } from "../../wire/index.ts";
 import { watchdogThread } from "./watchdog-thread.ts";

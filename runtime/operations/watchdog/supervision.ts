@@ -10,7 +10,7 @@ import { LastAnswered } from "../../storage/engine/last-answered.ts";
 import { readLogEntry } from "../../storage/engine/log-reading.ts";
 import { queryNoteFile } from "../../storage/engine/query-notes.ts";
 import { HandlerWatchdog, type WatchedMember } from "./handler-watchdog.ts";
-import { HeldReports } from "./held-reports.ts";
+import { HeldEvents } from "./held-events.ts";
 import { QueryWatchdog } from "./query-watchdog.ts";
 import type { WatchdogHost } from "./thread-messages.ts";
 import { watchdogThread } from "./watchdog-thread.ts";
@@ -18,7 +18,7 @@ import { watchdogThread } from "./watchdog-thread.ts";
 /** All that one member does about calls that do not end: it watches them, and skips those that have stopped a process. */
 export class Supervision implements WatchedMember {
   readonly number: number = 0;
-  readonly reports: HeldReports;
+  readonly events: HeldEvents;
   readonly marks: CallMarks | undefined;
   readonly queries: QueryWatchdog | undefined;
   epoch: number | undefined;
@@ -41,7 +41,7 @@ export class Supervision implements WatchedMember {
   constructor(options: CheckedServerOptions, members: () => readonly Member[]) {
     const { engine, memberId } = options;
     this.#options = options;
-    this.reports = new HeldReports(options.onReport);
+    this.events = new HeldEvents(options.onReport);
     const { directory } = engine;
     this.#lastAnswered = directory === undefined ? undefined : new LastAnswered(directory);
     const service = migratorOf(options.stateMachine);

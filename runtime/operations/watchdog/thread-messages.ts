@@ -2,7 +2,7 @@
 import type { MessagePort } from "node:worker_threads";
 import type { CallPosition } from "../../../generated/log/messages.ts";
 import type { Marks } from "../../protocol/member/skip-plan.ts";
-import type { LineFormat, StuckReport } from "../../shared/telemetry/log-lines.ts";
+import type { LineFormat, StuckEvent } from "../../shared/telemetry/log-lines.ts";
 import type { PreparedWrite } from "../../storage/engine/query-notes.ts";
 
 export interface ThreadData {
@@ -88,7 +88,7 @@ export interface NoteTemplates {
 export interface Findings {
   /** What the store says about the call. That must be withdrawn if the call ends. */
   readonly mark?: "suspect" | "stuck" | undefined;
-  readonly report?: StuckReport;
+  readonly report?: StuckEvent;
   /** Why the call is interrupted. */
   readonly problem?: string;
 }

@@ -79,13 +79,13 @@ export interface ClientSessionOptions {
    * How many jobs the application handles at once. Without it the client is not a worker, and `startWork` passes on
    * every job that arrives, which is what a gateway needs.
    */
-  readonly workMax?: number | undefined;
+  readonly jobsMax?: number | undefined;
   /** @internal The versions of the application's schema in which a worker reads its jobs. */
-  readonly workVersions?: readonly number[] | undefined;
+  readonly jobVersions?: readonly number[] | undefined;
   /** @internal Whether the client is a gateway that understands job notices. It confirms each job by a keep-alive. */
   readonly takesNotices?: boolean | undefined;
   /** @internal Creates a gateway's job handling. The gateway supplies it, so that browser bundles leave it out. */
-  readonly gatewayWork?: ((start: (job: GatewayJob) => void) => GatewayJobs) | undefined;
+  readonly gatewayJobs?: ((start: (job: GatewayJob) => void) => GatewayJobs) | undefined;
   /**
    * Whether the shell performs the effects `ask` and `stopAsking`. Without them the client needs half a minute to give
    * up on a silent leader.
@@ -95,8 +95,8 @@ export interface ClientSessionOptions {
   readonly limits?: ClientSessionLimits | undefined;
 }
 
-export interface WorkEnded {
-  readonly type: "workEnded";
+export interface JobEnded {
+  readonly type: "jobEnded";
   readonly request: WorkRequest;
   readonly outcome: WorkOutcome;
 }
@@ -140,9 +140,9 @@ export type ClientEvent =
   /** The application ends a watch. */
   | { readonly type: "unwatch"; readonly watchId: WatchId }
   /** The handler of a job from `startWork` has ended. */
-  | WorkEnded
+  | JobEnded
   /** Several handlers have ended, in this order. Their reports can share frames. */
-  | { readonly type: "outcomes"; readonly outcomes: readonly WorkEnded[] }
+  | { readonly type: "outcomes"; readonly outcomes: readonly JobEnded[] }
   /** The application wants no more jobs: close the client when the running jobs are reported. */
   | { readonly type: "drain" }
   /** A message from the server has arrived. */
@@ -177,8 +177,8 @@ interface InternalClientEvents {
    * @internal The handler of a job asks for more time. `settle` gets the milliseconds that are left, or an error. It must not
    * call the session.
    */
-  readonly extendWork: {
-    readonly type: "extendWork";
+  readonly extendJob: {
+    readonly type: "extendJob";
     readonly request: WorkRequest;
     readonly extension: Extension;
     readonly settle: (answer: number | Error) => void;
@@ -249,7 +249,7 @@ export type ClientEffect =
       /** The watch is a subscription, which shows the error and goes on. */
       readonly isKept?: boolean;
     }
-  /** Run the handler of a job, and report `workEnded` with the same `request`. */
+  /** Run the handler of a job, and report `jobEnded` with the same `request`. */
   | {
       readonly type: "startWork";
       readonly request: WorkRequest;
@@ -258,7 +258,7 @@ export type ClientEffect =
       /** @internal For a gateway: the newest entry that it has seen, which tells this history of the store from others. */
       readonly seen?: Position | undefined;
     }
-  /** Tell the handler of a job that the job was cancelled, or that the cluster has ended the attempt. `workEnded` or `stopWork` still follows. */
+  /** Tell the handler of a job that the job was cancelled, or that the cluster has ended the attempt. `jobEnded` or `stopWork` still follows. */
   | { readonly type: "cancelWork"; readonly request: WorkRequest; readonly error: RequestError }
   /** Tell the handler of a job that its attempt is over. */
   | { readonly type: "stopWork"; readonly request: WorkRequest; readonly error: RequestError | SessionError }

@@ -33,13 +33,13 @@ interface Job {
  *
  * The worker runs a job and then reports its outcome. A handler releases its slot when it times out, because one that
  * hangs must not block the worker. The handler of a cancelled job may hold its slot until then, although the cluster
- * has already freed it. A job that arrives while `workMax` handlers run is returned, so that its timeout does not run
+ * has already freed it. A job that arrives while `jobsMax` handlers run is returned, so that its timeout does not run
  * down here. Servers resend jobs on every connection, so a job is remembered until its report is answered.
  *
  * Units: instants are monotonic milliseconds.
  */
 export class ClientJobs {
-  readonly #workMax: number;
+  readonly #jobsMax: number;
   readonly #calls: ClientCalls;
   readonly #output: ClientOutput;
   readonly #limits: ClientSessionLimits;
@@ -56,8 +56,8 @@ export class ClientJobs {
   /** Index of the log entry that applied the request whose answer is being handled. */
   #answerIndex = 0;
 
-  constructor(workMax: number, calls: ClientCalls, output: ClientOutput, limits: ClientSessionLimits) {
-    this.#workMax = workMax;
+  constructor(jobsMax: number, calls: ClientCalls, output: ClientOutput, limits: ClientSessionLimits) {
+    this.#jobsMax = jobsMax;
     this.#calls = calls;
     this.#output = output;
     this.#limits = limits;
@@ -106,7 +106,7 @@ export class ClientJobs {
   }
 
   /** Returns the calls to make when a handler asks for more time: one, or none if the attempt is over. */
-  extension({ request, extension, settle }: ClientEvent & { type: "extendWork" }, now: number): readonly Call[] {
+  extension({ request, extension, settle }: ClientEvent & { type: "extendJob" }, now: number): readonly Call[] {
     const job = this.#jobs.get(request.workId);
     if (job?.request !== request || !this.#running.has(job)) {
       settle(extension.timeLeftIn(undefined));
@@ -169,7 +169,7 @@ export class ClientJobs {
     const waiting = this.#waiting;
     this.#waiting = new Set();
     for (const job of waiting) {
-      if (this.#isDraining || this.#running.size >= this.#workMax || job.request.capability === recallNotice) {
+      if (this.#isDraining || this.#running.size >= this.#jobsMax || job.request.capability === recallNotice) {
         this.#unreported.set(job, { type: "Returned" });
       } else {
         this.#running.add(job);

@@ -38,7 +38,7 @@ export type ObservedEvent =
   | { readonly type: "close" | "connect" | "disconnect" | "saved" | "taken" | "progressed" | "asked" | "deadline" }
   | { readonly type: "submit" | "query"; readonly callId: CallId; readonly payloadBytes: number }
   | { readonly type: "watch" | "nextAnswer" | "unwatch"; readonly watchId: number }
-  | { readonly type: "workEnded" | "extendWork"; readonly workId: number; readonly attempt: number }
+  | { readonly type: "jobEnded" | "extendJob"; readonly workId: number; readonly attempt: number }
   | { readonly type: "drain" }
   | { readonly type: "abort"; readonly callId: CallId }
   | { readonly type: "acknowledge" | "giveBack"; readonly requestId: RequestId }
@@ -91,8 +91,8 @@ function observed(event: SingleEvent): ObservedEvent {
       return { type: event.type, callId: event.callId, payloadBytes: event.payload.length };
     case "watch":
       return { type: "watch", watchId: event.watchId };
-    case "workEnded":
-    case "extendWork":
+    case "jobEnded":
+    case "extendJob":
       return { type: event.type, workId: event.request.workId, attempt: event.request.attempt };
     case "abort":
       return { type: "abort", callId: event.call.callId };

@@ -78,7 +78,7 @@ export class ClientSession {
   readonly #route: ClientRoute;
   readonly #search: LeaderSearch;
   readonly #watches: ClientWatches;
-  readonly #work: ClientJobs | undefined;
+  readonly #jobs: ClientJobs | undefined;
   #handshakes: ClientHandshakes;
   #inbox: ServerRequestInbox;
   #state: ClientState = { name: "idle" };
@@ -97,7 +97,7 @@ export class ClientSession {
   #identity: Identity | undefined;
   /** The last log entry before the current connection began. */
   #welcomeIndex = 0;
-  readonly #gatewayWork: GatewayJobs | undefined;
+  readonly #gatewayJobs: GatewayJobs | undefined;
   /** Whether the current frame delivered a job to a gateway, which must confirm it with a keep-alive. */
   #owesConfirmation = false;
   /** Whether the cluster has granted the present session to this client. */
@@ -113,7 +113,7 @@ export class ClientSession {
   #now = 0;
 
   constructor(options: ClientSessionOptions) {
-    const { resumed, savesSession = false, workMax } = options;
+    const { resumed, savesSession = false, jobsMax } = options;
     this.#options = options;
     this.#limits = options.limits ?? limits;
     this.#output = new ClientOutput(options.openingVersion);
@@ -133,9 +133,9 @@ export class ClientSession {
     this.#route = new ClientRoute({ ...options, limits: this.#limits }, this.#output);
     this.#search = new LeaderSearch(options, this.#limits, this.#route, this.#output);
     this.#watches = new ClientWatches(this.#output, this.#limits, this.#fit, options.consistentWatches);
-    this.#work = workMax === undefined ? undefined : new ClientJobs(workMax, this.#calls, this.#output, this.#limits);
+    this.#jobs = jobsMax === undefined ? undefined : new ClientJobs(jobsMax, this.#calls, this.#output, this.#limits);
     const start = (job: GatewayJob) => this.#output.add({ type: "startWork", ...job, seen: this.#seen });
-    this.#gatewayWork = options.gatewayWork?.(start);
+    this.#gatewayJobs = options.gatewayJobs?.(start);
     this.#inbox = new ServerRequestInbox(resumed !== undefined, this.#output, this.#limits);
   }
 
@@ -174,12 +174,12 @@ export class ClientSession {
     if (this.#state.name === "over") return undefined;
     if (this.#state.name === "closing") return earliest(this.#state.at, this.#calls.nextDeadline);
     // A disconnected client keeps its process alive only for calls that wait, and for jobs.
-    const ofWork = this.#work?.nextDeadline;
-    if (this.#state.name === "idle") return earliest(this.#calls.nextCallDeadline, ofWork);
+    const ofJobs = this.#jobs?.nextDeadline;
+    if (this.#state.name === "idle") return earliest(this.#calls.nextCallDeadline, ofJobs);
     const ofConnection = earliest(stateDeadline(this.#state), this.#search.nextDeadline, this.#watches.nextDeadline);
     // The client saves no token before its session is granted, so until then only the calls' own deadlines count.
     const ofCalls = this.#isGranted ? this.#calls.nextDeadline : this.#calls.nextCallDeadline;
-    return earliest(earliest(ofCalls, ofConnection, ofWork), this.#inbox.nextDeadline, this.#flowCalls.nextDeadline);
+    return earliest(earliest(ofCalls, ofConnection, ofJobs), this.#inbox.nextDeadline, this.#flowCalls.nextDeadline);
   }
 
   /** Handles one event and returns the resulting effects, in order. `now`: monotonic milliseconds. */
@@ -187,7 +187,7 @@ export class ClientSession {
     const before = this.#state;
     this.#now = now;
     this.#handle(event);
-    if (this.#work !== undefined) this.#proceed(this.#work);
+    if (this.#jobs !== undefined) this.#proceed(this.#jobs);
     if (this.#options.savesSession) this.#save();
     // The event may have unblocked waiting commands.
     this.#calls.sendCommands(now);
@@ -237,18 +237,18 @@ export class ClientSession {
         this.#watches.handle(event, this.#now);
         if (event.type === "watch") this.#shortenBackoff();
         return;
-      case "workEnded":
-        this.#work?.ended(event.request, event.outcome);
+      case "jobEnded":
+        this.#jobs?.ended(event.request, event.outcome);
         return;
       case "outcomes":
         for (const each of event.outcomes) this.#handle(each);
         return;
-      case "extendWork":
-        this.#submit(this.#work?.extension(event, this.#now) ?? []);
+      case "extendJob":
+        this.#submit(this.#jobs?.extension(event, this.#now) ?? []);
         return;
       case "drain":
-        if (this.#work === undefined) this.#close();
-        else this.#work.drain();
+        if (this.#jobs === undefined) this.#close();
+        else this.#jobs.drain();
         return;
       case "ping":
         this.#ping(event.settle);
@@ -314,10 +314,10 @@ export class ClientSession {
   }
 
   /** Lets a worker start jobs and report outcomes. */
-  #proceed(work: ClientJobs): void {
+  #proceed(jobs: ClientJobs): void {
     const state = this.#state;
-    work.proceed(this.#now, state.name === "connected" || (state.name === "closing" && state.isReporting));
-    if (work.isDrained) this.#close();
+    jobs.proceed(this.#now, state.name === "connected" || (state.name === "closing" && state.isReporting));
+    if (jobs.isDrained) this.#close();
   }
 
   /** Shortens a long pause between attempts, because a call now waits. */
@@ -361,7 +361,7 @@ export class ClientSession {
   #close(): void {
     const state = this.#state;
     if (state.name === "closing" || state.name === "over") return;
-    this.#work?.close();
+    this.#jobs?.close();
     this.#calls.sendCommands(this.#now);
     this.#calls.close(true);
     this.#watches.end();
@@ -391,7 +391,7 @@ export class ClientSession {
   #leave(reason: string): void {
     if (this.#state.name === "over") return;
     const error = new RequestError("ERR_CLOSED", "not-applied", reason);
-    this.#work?.end(error);
+    this.#jobs?.end(error);
     this.#calls.close(false, reason);
     this.#watches.end(error);
     this.#finish({ type: "closed", reason });
@@ -420,7 +420,7 @@ export class ClientSession {
     if (message.type === "SessionClosed") this.#finishClosing();
     else if (message.type === "ClientResponse") this.#calls.answered(message, this.#now);
     else if (message.type === "RequestError") this.#calls.failed(message, this.#now);
-    else if (message.type === "WorkRequest") this.#work?.arrived(message, this.#storeId, this.#now);
+    else if (message.type === "WorkRequest") this.#jobs?.arrived(message, this.#storeId, this.#now);
   }
 
   /**
@@ -490,7 +490,7 @@ export class ClientSession {
         return;
       case "WorkRequest":
         this.#saw(state, message.logIndex);
-        this.#workArrived(state, message);
+        this.#jobArrived(state, message);
         return;
       case "EpochBegan":
         this.#seen = message.first;
@@ -505,7 +505,7 @@ export class ClientSession {
       case "KeepAliveResponse":
         state.keepAlives.answerPings(message.timestamp, this.#now);
         this.#output.tally.keptAlive(state.keepAlives.roundTripMs(message.timestamp, this.#now));
-        this.#gatewayWork?.confirmed(state.keepAlives.answered(), this.#now);
+        this.#gatewayJobs?.confirmed(state.keepAlives.answered(), this.#now);
         return;
       case "SessionCreated": // These are late answers to an earlier handshake.
       case "SessionContinued":
@@ -521,27 +521,27 @@ export class ClientSession {
   #commandAnswered(state: Connected, answer: ClientResponse): void {
     const { commitIndex } = answer;
     this.#saw(state, commitIndex);
-    this.#work?.answering(commitIndex);
-    const report = this.#gatewayWork && this.#calls.reportOf(answer);
-    const needsKeepAlive = report && this.#gatewayWork?.reported(report, commitIndex, state.keepAlives.nextNumber);
+    this.#jobs?.answering(commitIndex);
+    const report = this.#gatewayJobs && this.#calls.reportOf(answer);
+    const needsKeepAlive = report && this.#gatewayJobs?.reported(report, commitIndex, state.keepAlives.nextNumber);
     if (needsKeepAlive) this.#owesConfirmation = true;
     // With consistent watches, the result waits until they show the command's change.
     this.#calls.answered(answer, this.#now, this.#watches.holds());
     this.#search.served();
   }
 
-  #workArrived({ keepAlives }: Connected, request: WorkRequest): void {
+  #jobArrived({ keepAlives }: Connected, request: WorkRequest): void {
     const storeId = storeIn(request.capability);
     // A server that sends notices names its store before the first job of each connection.
     if (storeId !== undefined) {
       this.#storeId = storeId;
       return;
     }
-    if (this.#work !== undefined) {
-      this.#work.arrived(request, this.#storeId, this.#now);
+    if (this.#jobs !== undefined) {
+      this.#jobs.arrived(request, this.#storeId, this.#now);
       return;
     }
-    if (this.#gatewayWork === undefined) {
+    if (this.#gatewayJobs === undefined) {
       this.#output.add({ type: "startWork", request, storeId: this.#storeId });
       return;
     }
@@ -549,7 +549,7 @@ export class ClientSession {
     if (request.timeout !== 0) this.#owesConfirmation = true;
     // An attempt that began after this connection cannot have arrived over an earlier one.
     const isNew = request.logIndex > this.#welcomeIndex;
-    this.#gatewayWork.arrived({ request, isNew, storeId: this.#storeId }, keepAlives.nextNumber, this.#now);
+    this.#gatewayJobs.arrived({ request, isNew, storeId: this.#storeId }, keepAlives.nextNumber, this.#now);
   }
 
   /**
@@ -609,7 +609,7 @@ export class ClientSession {
     this.#sessionId = sessionId;
     // An earlier client with the same token may have used request ids that the token still shows as free.
     if (continued && !this.#isGranted) this.#calls.skipTo(this.#options.firstFreeId?.(sessionId) ?? 0);
-    if (!continued) this.#gatewayWork?.renewed();
+    if (!continued) this.#gatewayJobs?.renewed();
     this.#isGranted = true;
     this.#hasEndHandler = answer.hasEndHandler === true;
     if (this.#endBeforeGrant !== undefined) this.#calls.reportLoss(this.#endBeforeGrant, this.#hasEndHandler);
@@ -638,7 +638,7 @@ export class ClientSession {
   ): SessionError | undefined {
     // Only a continued session can have sent commands before.
     const outcome = type === "SessionContinued" ? "unknown" : "not-applied";
-    const isWorker = this.#work !== undefined;
+    const isWorker = this.#jobs !== undefined;
     if (isWorker && !hasServices(version))
       return new SessionError("ERR_UNSUPPORTED", outcome, tooOldText("the option jobs", version));
     if (identity && this.#identity && isOtherCaller(identity, this.#identity))
@@ -660,7 +660,7 @@ export class ClientSession {
    */
   #refuseSession(version: ProtocolVersion, error: SessionError): void {
     this.#output.speak(version);
-    if (!this.#work?.hasJobs) this.#output.send({ type: "CloseSession", reason: "ClientShutdown" });
+    if (!this.#jobs?.hasJobs) this.#output.send({ type: "CloseSession", reason: "ClientShutdown" });
     this.#end("sessionRejected", error);
   }
 
@@ -703,7 +703,7 @@ export class ClientSession {
 
   /** Forgets the session that has ended, so that the next handshake asks for a new one. */
   #renew(sessionId: SessionId, error: SessionError): void {
-    this.#work?.end(error);
+    this.#jobs?.end(error);
     if (this.#isGranted) this.#calls.reportLoss(error, this.#hasEndHandler);
     else this.#endBeforeGrant = error;
     this.#calls.renew(error);
@@ -798,7 +798,7 @@ export class ClientSession {
     const calledMs = this.#calls.size > 0 ? this.#now - this.#calledAt : Infinity;
     // A worker retries quickly, because after an outage the cluster waits only briefly for the worker, and assigns new jobs
     // to it meanwhile.
-    const waitedMs = this.#work === undefined ? calledMs : 0;
+    const waitedMs = this.#jobs === undefined ? calledMs : 0;
     // Without a session nothing can expire, so a client's own `backoffMaxMs` may be as long as it likes.
     const isUnbounded = this.#options.retry !== undefined && this.#sessionId === undefined;
     const ownMaxMs = isUnbounded ? Infinity : signOfLifeMs(this.#sessionTimeoutMs);
@@ -812,7 +812,7 @@ export class ClientSession {
     this.#output.hangUp();
     this.#calls.hold(reason);
     this.#watches.hold(reason);
-    this.#gatewayWork?.disconnected();
+    this.#gatewayJobs?.disconnected();
   }
 
   // ---------------------------------------------------------------- time
@@ -825,7 +825,7 @@ export class ClientSession {
     this.#inbox.deadline(this.#now);
     this.#flowCalls.deadline(this.#now);
     this.#watches.deadline(this.#now);
-    this.#work?.deadline(this.#now);
+    this.#jobs?.deadline(this.#now);
     // A keep-alive tells a slow leader, which answers it, from a dead one.
     const wantsProbe = this.#search.deadline(this.#now, this.#calls.payloadBytes);
     if (wantsProbe && state.name === "connected") {
@@ -860,7 +860,7 @@ export class ClientSession {
 
   /** Fails every waiting call, because the cluster ended or refused the session. */
   #end(type: "sessionExpired" | "sessionRejected", error: SessionError): void {
-    this.#work?.end(error);
+    this.#jobs?.end(error);
     this.#calls.end(error);
     this.#watches.end(error);
     this.#finish({ type, error });

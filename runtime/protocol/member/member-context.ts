@@ -64,8 +64,8 @@ export class MemberContext {
     this.#effects.push(effect);
   }
 
-  report(report: ServerReport): void {
-    this.emit({ type: "report", report });
+  report(event: ServerReport): void {
+    this.emit({ type: "report", report: event });
   }
 
   ask<Request extends MemberRequest>(request: Request): Pending<ResultOf<Request["type"]>> {

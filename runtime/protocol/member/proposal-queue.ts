@@ -68,9 +68,9 @@ export class ProposalQueue {
   /** Returns the sessions that have a waiting record for which `isWanted` is true. */
   sessionsWith(isWanted: (record: LogRecord) => boolean): ReadonlySet<SessionId> {
     const sessionIds = new Set(this.#arrived.filter(isWanted).map(({ sessionId }) => sessionId));
-    for (const [sessionId, line] of this.#sessionQueues) {
-      for (const waiting of line.takeAll()) {
-        line.push(waiting);
+    for (const [sessionId, queue] of this.#sessionQueues) {
+      for (const waiting of queue.takeAll()) {
+        queue.push(waiting);
         if (isWanted(waiting.record)) sessionIds.add(sessionId);
       }
     }
@@ -89,10 +89,10 @@ export class ProposalQueue {
     this.#arrived = this.#arrived.filter(isKept);
     this.#arrivedCommands = this.#arrived.reduce((sum, record) => sum + commandCount(record), 0);
     for (const sessionId of sessionIds) {
-      const line = this.#sessionQueues.get(sessionId);
-      if (line === undefined) continue;
-      for (const waiting of line.takeAll()) if (isKept(waiting.record)) line.push(waiting);
-      if (line.size === 0) this.#sessionQueues.delete(sessionId);
+      const queue = this.#sessionQueues.get(sessionId);
+      if (queue === undefined) continue;
+      for (const waiting of queue.takeAll()) if (isKept(waiting.record)) queue.push(waiting);
+      if (queue.size === 0) this.#sessionQueues.delete(sessionId);
     }
     return taken;
   }
@@ -112,9 +112,9 @@ export class ProposalQueue {
   }
 
   #queue(record: LogRecord, now: number): void {
-    const line = this.#sessionQueues.get(record.sessionId) ?? new Fifo<Waiting>();
-    line.push({ record, since: now });
-    this.#sessionQueues.set(record.sessionId, line);
+    const queue = this.#sessionQueues.get(record.sessionId) ?? new Fifo<Waiting>();
+    queue.push({ record, since: now });
+    this.#sessionQueues.set(record.sessionId, queue);
   }
 
   #takeTurns(): Batch {
@@ -122,8 +122,8 @@ export class ProposalQueue {
     let since = Number.POSITIVE_INFINITY;
     let byteLength = 0;
     let commands = 0;
-    for (const [sessionId, line] of this.#sessionQueues) {
-      const { record, since: recordSince } = line.first as Waiting;
+    for (const [sessionId, queue] of this.#sessionQueues) {
+      const { record, since: recordSince } = queue.first as Waiting;
       byteLength += recordWeight(record);
       commands += commandCount(record);
       const isTooMuch = byteLength > this.#limits.batchBytesMax || commands > this.#limits.batchRecordsMax;
@@ -134,8 +134,8 @@ export class ProposalQueue {
       // A map is iterated in the order of insertion, including entries added meanwhile. So inserting the session's
       // queue again moves its next turn to the end.
       this.#sessionQueues.delete(sessionId);
-      line.shift();
-      if (line.size > 0) this.#sessionQueues.set(sessionId, line);
+      queue.shift();
+      if (queue.size > 0) this.#sessionQueues.set(sessionId, queue);
     }
     return { records, since };
   }

@@ -31,12 +31,12 @@ export class ReportReserve {
 
   /** The limits for reports; `undefined` if no limit is near. */
   #raised(limits: LoggedValues): LoggedValues | undefined {
-    const { workCount, workBytes, timerBytes } = this.#replicated.usage;
+    const { workCount, jobBytes, timerBytes } = this.#replicated.usage;
     const bytesMin = sharedLimits.payloadBytesMax;
     let raised: LoggedValues | undefined;
     for (const [name, used, reserve] of [
       ["workPendingMax", workCount, Math.max(limits.workPendingMax / 2, JOBS_MIN)],
-      ["workPendingBytesMax", workBytes, Math.max(limits.workPendingBytesMax / 2, bytesMin)],
+      ["workPendingBytesMax", jobBytes, Math.max(limits.workPendingBytesMax / 2, bytesMin)],
       ["timersBytesMax", timerBytes, Math.max(limits.timersBytesMax / 16, bytesMin)],
       ["tablesBytesMax", this.#migrator?.rowBytes ?? 0, Math.max(limits.tablesBytesMax / 16, bytesMin)],
     ] as const) {

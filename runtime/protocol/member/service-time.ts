@@ -19,7 +19,7 @@ export class ServiceTime {
     this.#member = member;
     this.#limits = endpoint?.limits ?? processLimits;
     this.clock = new EntryClock(
-      { replicated, limits: this.#limits, report: (report) => member.report(report) },
+      { replicated, limits: this.#limits, report: (event) => member.report(event) },
       clocks()[1],
     );
   }

@@ -1,7 +1,7 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
 import type { ReplicatedState } from "../replicated/replicated-state.ts";
 import { holdsCommands } from "../server/commands.ts";
-import { askedWorkMax } from "../shared/negotiation.ts";
+import { askedJobsMax } from "../shared/negotiation.ts";
 
 /**
  * Chooses the records of a failed batch that may use the reserve of a full store. A client needs a session to query or
@@ -13,7 +13,7 @@ export function recordsForReserve(failed: readonly LogRecord[], { sessions }: Re
     if (record.type === "CreateSession") return true;
     if (record.type !== "CloseSession" && record.type !== "ExpireSession") return false;
     // The end of a worker's session ends its attempts, and no end may overtake the commands of its session.
-    const isWorker = askedWorkMax(sessions.get(record.sessionId)?.capabilities ?? {}) !== undefined;
+    const isWorker = askedJobsMax(sessions.get(record.sessionId)?.capabilities ?? {}) !== undefined;
     return !isWorker && !withCommands.has(record.sessionId);
   }
   return new Set(failed.filter(mayUseReserve));

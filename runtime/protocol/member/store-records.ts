@@ -39,10 +39,10 @@ export class StoreRecords {
   }
 
   #startRecord(format: number, unixMs: number): ServiceRecord | undefined {
-    const { work, newestUnixMs, service } = this.#member.replicated;
+    const { jobs, newestUnixMs, service } = this.#member.replicated;
     // The end of a restored store's sessions has the same effects.
     if (!this.isStart || service.owedGap !== undefined) return undefined;
-    if (hasStartRecords(format)) return { type: "Started", lastWorkId: work.lastWorkId };
+    if (hasStartRecords(format)) return { type: "Started", lastWorkId: jobs.lastWorkId };
     // With the fixed part of a restore's gap, a store that often starts would outrun the restore of its own backup.
     return { type: "SkipUsedIds", idGap: idGapSince(newestUnixMs, unixMs) - GAP_MIN };
   }

@@ -59,7 +59,7 @@ export class MachineCalls {
       reschedule: (workId, delayMs) => staged.reschedule(workId, delayMs),
       logFormat: () => parts.service.format,
       job: (workId) => staged.job(workId),
-      mayHaveRun: (workId) => parts.work.mayHaveRun(workId),
+      mayHaveRun: (workId) => parts.jobs.mayHaveRun(workId),
       seed: () => parts.entry.seed,
       aheadMode: () => parts.entry.aheadMode,
       unbuiltIndexes: () => parts.entry.unbuiltIndexes,
@@ -88,7 +88,7 @@ export class MachineCalls {
       version: this.#service.version,
       atUnixMs,
       send: this.#send(id),
-      work: this.#work(id),
+      work: this.#jobsOf(id),
       timers: { set: this.#setTimer(id), cancel: this.#cancelTimer(id) },
       changed: this.#changed(id),
       discard: this.#discard(id),
@@ -109,7 +109,7 @@ export class MachineCalls {
       version: this.#service.version,
       atUnixMs,
       send: this.#send(id),
-      work: this.#work(id),
+      work: this.#jobsOf(id),
       timers: { set: this.#setTimer(id), cancel: this.#cancelTimer(id) },
       changed: this.#changed(id),
       discard: this.#discard(id),
@@ -146,13 +146,13 @@ export class MachineCalls {
     };
   }
 
-  #work(id: number): Work {
+  #jobsOf(id: number): Work {
     return {
       add: (capability, payloadOf, options) => {
         if (options === undefined) {
           return this.#stages(id)
             ? this.#staged.add(capability, payloadOf)
-            : this.#parts.work.add(capability, payloadOf);
+            : this.#parts.jobs.add(capability, payloadOf);
         }
         this.#needFormat2(id, "work with options");
         return this.#staged.add(capability, payloadOf, planOf(options));
@@ -161,9 +161,9 @@ export class MachineCalls {
         const isStaged = this.#stages(id);
         const holder = this.#callingSession;
         if (holder === undefined) return false;
-        return isStaged ? this.#staged.end(workId, holder) : this.#parts.work.complete(workId, holder);
+        return isStaged ? this.#staged.end(workId, holder) : this.#parts.jobs.complete(workId, holder);
       },
-      cancel: (workId) => (this.#stages(id) ? this.#staged.end(workId) : this.#parts.work.cancel(workId)),
+      cancel: (workId) => (this.#stages(id) ? this.#staged.end(workId) : this.#parts.jobs.cancel(workId)),
     };
   }
 

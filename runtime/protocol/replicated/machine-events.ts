@@ -16,7 +16,7 @@ import type {
   WorkContext,
   WorkDoneContext,
 } from "./state-machine.ts";
-import { entryRefusedError, isProgrammingError } from "./state-machine-report.ts";
+import { entryRefusedError, isProgrammingError } from "./state-machine-event.ts";
 import { type ErrorPlace, systemCallsOf } from "./system-calls.ts";
 
 /**

@@ -21,7 +21,7 @@ import type { ServiceState } from "./service-state.ts";
 import type { Session } from "./session.ts";
 import type { StateEffect } from "./state-effect.ts";
 import type { Guard, SessionInfo, StateMachine } from "./state-machine.ts";
-import { entryRefusedError, isBug } from "./state-machine-report.ts";
+import { entryRefusedError, isBug } from "./state-machine-event.ts";
 
 /** A record whose requests have ids in the session's sequence of commands. */
 type NumberedRecord = LogRecord & { readonly type: "Commands" | "FinishWork" | "TakeWork" };
@@ -34,7 +34,7 @@ export interface RequestParts {
   readonly digest: OutcomeDigest;
   readonly keys: IdempotencyKeys;
   readonly service: ServiceState;
-  readonly work: JobQueue;
+  readonly jobs: JobQueue;
   readonly attempts: JobAttempts;
 }
 
@@ -76,7 +76,7 @@ export class NumberedRequests {
       const known = session.lookup(requestId);
       if (known.state !== "new") answers.repeated(requestId, known);
       else if (requestId >= windowEnd) return false;
-      else if (record.type !== "Commands") this.#aboutWork(asker, record, answers);
+      else if (record.type !== "Commands") this.#aboutJob(asker, record, answers);
       else if (session.postponedIndex === index) answers.postponed(requestId);
       else {
         const payload = record.payloads[position] as Uint8Array;
@@ -208,8 +208,8 @@ export class NumberedRequests {
    * Applies a job report or a request for jobs. The answer comes first, so that a worker learns that one attempt has
    * ended before the next one reaches it.
    */
-  #aboutWork(session: SessionInfo, record: Exclude<NumberedRecord, { type: "Commands" }>, answers: RunAnswers): void {
-    const { work, attempts } = this.#parts;
+  #aboutJob(session: SessionInfo, record: Exclude<NumberedRecord, { type: "Commands" }>, answers: RunAnswers): void {
+    const { jobs, attempts } = this.#parts;
     answers.fingerprint = fingerprintOfJobRequest(record);
     if (record.type === "FinishWork" && this.#extension(record, answers)) return;
     if (record.type === "FinishWork" && !attempts.counts(record)) {
@@ -225,7 +225,7 @@ export class NumberedRequests {
     if (record.type === "FinishWork") attempts.finish(record, session);
     // In format 3 only the leader tracks how many jobs gateways want.
     else if (!hasLeaderScheduling(this.#parts.service.format))
-      work.routes.demand(session, record.capability, record.count);
+      jobs.routes.demand(session, record.capability, record.count);
   }
 
   /**

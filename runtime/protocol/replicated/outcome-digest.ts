@@ -65,16 +65,16 @@ export class OutcomeDigest {
     this.#addText(OVERFLOWED, sessionId);
   }
 
-  workAdded(capability: string, payload: Uint8Array, plan: JobPlan | undefined): void {
-    this.#addText(WORK_ADDED, capability);
-    this.#addBytes(WORK_ADDED, payload);
+  jobAdded(capability: string, payload: Uint8Array, plan: JobPlan | undefined): void {
+    this.#addText(JOB_ADDED, capability);
+    this.#addBytes(JOB_ADDED, payload);
     if (plan === undefined) return;
     const { attemptsMax, timeoutMs, retryAfterMs, retryAfterMaxMs } = plan.policy;
     for (const number of [attemptsMax, timeoutMs, retryAfterMs, retryAfterMaxMs, plan.delayMs]) this.#add(PLAN, number);
   }
 
-  workEnded(workId: WorkId): void {
-    this.#add(WORK_ENDED, workId);
+  jobEnded(workId: WorkId): void {
+    this.#add(JOB_ENDED, workId);
   }
 
   attemptEnded(workId: WorkId, attempt: number, outcome: AttemptEnded["outcome"]): void {
@@ -154,7 +154,7 @@ export class OutcomeDigest {
   }
 }
 
-const [RESULT, REFUSAL, NO_RESULT, SENT, WORK_ADDED, WORK_ENDED] = [1, 2, 3, 4, 5, 6] as const;
+const [RESULT, REFUSAL, NO_RESULT, SENT, JOB_ADDED, JOB_ENDED] = [1, 2, 3, 4, 5, 6] as const;
 const [TIMER_SET, TIMER_CANCELLED, TIMER_FIRED, PLAN, ATTEMPT_ENDED, KEY, FAILURE, ADDED] = [
   7, 8, 9, 10, 11, 12, 13, 14,
 ] as const;

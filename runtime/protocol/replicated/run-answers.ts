@@ -8,7 +8,7 @@ import { ResultMemory } from "./result-memory.ts";
 import type { CommandState, Session } from "./session.ts";
 import type { StateEffect } from "./state-effect.ts";
 import type { StateMachine } from "./state-machine.ts";
-import { refusalOfThrown, reportOfThrown } from "./state-machine-report.ts";
+import { eventOfThrown, refusalOfThrown } from "./state-machine-event.ts";
 
 /**
  * The answers to commands of one session that are applied together: the answers to store, and the effects that inform
@@ -63,7 +63,7 @@ export class RunAnswers {
       fingerprint: this.fingerprint,
       ...reasonBeside(detail, reason),
     });
-    this.#effects.push(reportOfThrown("apply", sessionId, this.#index, error));
+    this.#effects.push(eventOfThrown("apply", sessionId, this.#index, error));
     this.#effects.push({ type: "refused", sessionId, requestId, detail, ...reasonBeside(detail, reason) });
   }
 

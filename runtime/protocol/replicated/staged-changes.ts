@@ -18,7 +18,7 @@ import { checkTimerName, firingTime, type TimerTable, timerBytes } from "./timer
 export interface ChangedParts {
   readonly sessions: ReadonlyMap<SessionId, Session>;
   readonly entry: CurrentEntry;
-  readonly work: JobQueue;
+  readonly jobs: JobQueue;
   readonly timers: TimerTable;
   readonly send: SendJob;
   /** The sessions that have missed a server request, and that end after the present record. */
@@ -86,11 +86,11 @@ export class StagedChanges {
   }
 
   add(capability: string, payloadOf: (workId: WorkId) => Uint8Array, plan?: JobPlan): WorkId | undefined {
-    const { work } = this.#parts;
+    const { jobs } = this.#parts;
     checkStorableCapability(capability);
     const taken = this.#idsTaken;
     if (!this.#fitsCount(capability)) return undefined;
-    const workId = work.lastWorkId + taken + 1;
+    const workId = jobs.lastWorkId + taken + 1;
     const payload = copyOfPayload(payloadOf(workId), "the payload of the work");
     if (this.#idsTaken !== taken)
       throw ownError(new TypeError("the function that creates a payload must not add work"));
@@ -116,7 +116,7 @@ export class StagedChanges {
     // The build of a version may queue a job for each row.
     if (last?.type === "reserve") last.count += 1;
     else this.#changes.push({ type: "reserve", count: 1 });
-    return this.#parts.work.lastWorkId + this.#idsTaken;
+    return this.#parts.jobs.lastWorkId + this.#idsTaken;
   }
 
   resume(job: ResumedJob): void {
@@ -127,7 +127,7 @@ export class StagedChanges {
   }
 
   reschedule(workId: WorkId, delayMs: number): boolean {
-    const job = this.#parts.work.get(workId);
+    const job = this.#parts.jobs.get(workId);
     if (job?.stage !== "Delayed" || this.#ended.has(workId)) return false;
     this.#changes.push({ type: "reschedule", workId, delayMs });
     this.#willWait(workId, job.begun, delayMs);
@@ -135,15 +135,15 @@ export class StagedChanges {
   }
 
   job(workId: WorkId): Pick<Job, "stage" | "begun"> | undefined {
-    return this.#ended.has(workId) ? undefined : (this.#jobs.get(workId) ?? this.#parts.work.get(workId));
+    return this.#ended.has(workId) ? undefined : (this.#jobs.get(workId) ?? this.#parts.jobs.get(workId));
   }
 
   /** Ends a job. With `holder`, only if that session held it when the call began. */
   end(workId: WorkId, holder?: SessionId): boolean {
-    const { work } = this.#parts;
-    const bytes = this.#addedBytes.get(workId) ?? work.get(workId)?.payload.length;
+    const { jobs } = this.#parts;
+    const bytes = this.#addedBytes.get(workId) ?? jobs.get(workId)?.payload.length;
     if (bytes === undefined || this.#ended.has(workId)) return false;
-    if (holder !== undefined && !work.isHeldBy(workId, holder)) return false;
+    if (holder !== undefined && !jobs.isHeldBy(workId, holder)) return false;
     this.#ended.add(workId);
     this.#bytesChange -= bytes;
     this.#changes.push({ type: "end", workId });
@@ -180,7 +180,7 @@ export class StagedChanges {
 
   commit(): void {
     if (this.#changes.length === 0) return;
-    const { work, timers, send, digest } = this.#parts;
+    const { jobs, timers, send, digest } = this.#parts;
     for (const change of this.#changes) {
       if (change.type === "send") {
         this.#promised.set(change.session, (this.#promised.get(change.session) ?? 1) - 1);
@@ -188,11 +188,11 @@ export class StagedChanges {
       } else if (change.type === "overflow") {
         this.#parts.overflowed.add(change.session);
       } else if (change.type === "add") {
-        digest.workAdded(change.capability, change.payload, change.plan);
-        work.addStaged(change.capability, change.payload, change.plan);
+        digest.jobAdded(change.capability, change.payload, change.plan);
+        jobs.addStaged(change.capability, change.payload, change.plan);
       } else if (change.type === "end") {
-        digest.workEnded(change.workId);
-        work.cancel(change.workId);
+        digest.jobEnded(change.workId);
+        jobs.cancel(change.workId);
       } else if (change.type === "setTimer") {
         digest.timerSet(change.name, change.atUnixMs);
         timers.set(change.name, change.atUnixMs);
@@ -200,10 +200,10 @@ export class StagedChanges {
         digest.timerCancelled(change.name);
         timers.cancel(change.name);
       } else if (change.type === "resume") {
-        digest.workAdded(change.job.capability, change.job.payload, change.job);
-        work.resume(change.job);
-      } else if (change.type === "reschedule") work.reschedule(change.workId, change.delayMs);
-      else work.reserveIds(change.count);
+        digest.jobAdded(change.job.capability, change.job.payload, change.job);
+        jobs.resume(change.job);
+      } else if (change.type === "reschedule") jobs.reschedule(change.workId, change.delayMs);
+      else jobs.reserveIds(change.count);
     }
     this.drop();
   }
@@ -224,8 +224,8 @@ export class StagedChanges {
   }
 
   #fitsCount(capability: string): boolean {
-    const { work, limits, service } = this.#parts;
-    const count = work.size + this.#addedBytes.size - this.#ended.size;
+    const { jobs, limits, service } = this.#parts;
+    const count = jobs.size + this.#addedBytes.size - this.#ended.size;
     if (count < limits.workPendingMax) return true;
     if (
       !hasJobReserves(service.format) ||
@@ -236,8 +236,8 @@ export class StagedChanges {
   }
 
   #fitsBytes(capability: string, byteLength: number): boolean {
-    const { work, limits, service } = this.#parts;
-    const bytes = work.bytes + this.#bytesChange + byteLength;
+    const { jobs, limits, service } = this.#parts;
+    const bytes = jobs.bytes + this.#bytesChange + byteLength;
     if (bytes <= limits.workPendingBytesMax) return true;
     if (!hasJobReserves(service.format)) return false;
     return fitsReserve(bytes, this.#usageOf(capability).bytes + byteLength, limits.workPendingBytesMax);
@@ -245,7 +245,7 @@ export class StagedChanges {
 
   /** A job that this call ends counts against the reserve of its type until the call has returned. */
   #usageOf(capability: string): JobUsage {
-    const stored = this.#parts.work.usageOf(capability);
+    const stored = this.#parts.jobs.usageOf(capability);
     const { count = 0, bytes = 0 } = this.#addedByType.get(capability) ?? {};
     return { count: stored.count + count, bytes: stored.bytes + bytes };
   }

@@ -1,7 +1,7 @@
 import type { EndReason, Failure } from "../../../generated/log/messages.ts";
 import type { Refusal, RequestId, SessionId } from "../../../generated/protocol/messages.ts";
 import type { WorkId } from "./state-machine.ts";
-import type { StateMachineReport } from "./state-machine-report.ts";
+import type { StateMachineReport } from "./state-machine-event.ts";
 
 /** An effect of an applied record that concerns clients. */
 export type StateEffect =

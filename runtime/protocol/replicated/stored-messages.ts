@@ -6,15 +6,15 @@ import type { TimerTable } from "./timer-table.ts";
 
 /** The parts of the replicated state that store messages of the service's schema. */
 export interface KeepingParts {
-  readonly work: JobQueue;
+  readonly jobs: JobQueue;
   readonly timers: TimerTable;
   readonly keys: IdempotencyKeys;
   readonly service: ServiceState;
 }
 
-export function storedMessages({ work, timers, keys }: KeepingParts, nowUnixMs: number): StoredMessages {
+export function storedMessages({ jobs, timers, keys }: KeepingParts, nowUnixMs: number): StoredMessages {
   return {
-    work: () => work.jobs(),
+    jobs: () => jobs.jobs(),
     *timerNames() {
       for (const record of timers.view()) if (record.type === "Timer") yield record.name;
     },

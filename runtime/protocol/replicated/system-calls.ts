@@ -4,7 +4,7 @@ import type { Job } from "./jobs/job.ts";
 import type { LogFormat } from "./log-formats.ts";
 import type { SkippedCalls } from "./skipped-calls.ts";
 import type { ApplyContext, WorkId } from "./state-machine.ts";
-import type { StateMachineReport } from "./state-machine-report.ts";
+import type { StateMachineReport } from "./state-machine-event.ts";
 
 /**
  * What the system tables of a service ask of the replicated state. Like all changes of a call, these take effect when

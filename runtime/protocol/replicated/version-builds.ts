@@ -69,12 +69,12 @@ export class VersionBuild {
   #isDiscarded = false;
 
   constructor(parts: Parts, to: number, inputs: BuildInputs, checks: BuildChecks | undefined) {
-    const { service, work, machine } = parts;
+    const { service, jobs, machine } = parts;
     this.from = service.version;
     this.to = to;
     this.#parts = parts;
     this.#inputs = { ...inputs, seed: new Uint8Array(inputs.seed) };
-    this.#start = { lastId: service.lastId, limits: service.limits, lastWorkId: work.lastWorkId };
+    this.#start = { lastId: service.lastId, limits: service.limits, lastWorkId: jobs.lastWorkId };
     this.#ids = this.#newIds();
     this.#calls = this.#newCalls(this.#ids);
     this.#state = (migratorOf(machine) as Migrator).build({
@@ -96,9 +96,9 @@ export class VersionBuild {
 
   /** Whether the state is still the one from which this build began. Each call of a handler takes an id. */
   get isCurrent(): boolean {
-    const { service, work } = this.#parts;
+    const { service, jobs } = this.#parts;
     const { lastId, lastWorkId, limits } = this.#start;
-    const hasSameIds = service.lastId === lastId && work.lastWorkId === lastWorkId;
+    const hasSameIds = service.lastId === lastId && jobs.lastWorkId === lastWorkId;
     return !this.#isDiscarded && hasSameIds && service.limits === limits && service.version === this.from;
   }
 
@@ -113,7 +113,7 @@ export class VersionBuild {
     if (this.#isOver) return true;
     this.runningUnixMs = this.#inputs.at;
     try {
-      const next = this.#state.work.next();
+      const next = this.#state.task.next();
       if (next.done !== true) return false;
       if (next.value.length > 0) this.problem = { text: next.value.join(". Also, ") };
     } catch (error) {
@@ -145,7 +145,7 @@ export class VersionBuild {
     if (!this.#isOver) this.problem = { text: "the state has changed meanwhile: try again" };
     this.#isDiscarded = true;
     this.#isOver = true;
-    this.#state.work.return([]);
+    this.#state.task.return([]);
     this.#state.release();
   }
 

@@ -23,7 +23,7 @@ export type ClockCause = "step" | "start" | "entries";
 export interface EntryClockOptions {
   readonly replicated: Pick<ReplicatedState, "newestUnixMs"> & { readonly service: Pick<ServiceState, "limits"> };
   readonly limits: Pick<ServerEndpointLimits, "clockStepMaxMs" | "clockCatchUpMaxMs" | "clockStopMaxMs">;
-  readonly report: (report: ClockReport) => void;
+  readonly report: (event: ClockReport) => void;
 }
 
 /**

@@ -20,7 +20,7 @@ export interface LiveSessionParts {
   readonly accounts: ClientAccounts;
   readonly delivery: ServerRequestDelivery;
   /** `undefined` unless this member leads. */
-  readonly work: () => Dispatcher | undefined;
+  readonly dispatcher: () => Dispatcher | undefined;
   readonly watches: Watches;
   readonly output: ServerOutput;
 }
@@ -35,7 +35,7 @@ export class LiveSessions {
   readonly #accounts: ClientAccounts;
   readonly #output: ServerOutput;
   readonly #delivery: ServerRequestDelivery;
-  readonly #work: () => Dispatcher | undefined;
+  readonly #dispatcher: () => Dispatcher | undefined;
   readonly #watches: Watches;
   readonly #sessions = new Map<SessionId, LiveSession>();
   /**
@@ -53,9 +53,9 @@ export class LiveSessions {
 
   readonly #limits: ServerEndpointLimits;
 
-  constructor({ holders, accounts, delivery, work, watches, output, limits }: LiveSessionParts) {
+  constructor({ holders, accounts, delivery, dispatcher, watches, output, limits }: LiveSessionParts) {
     this.#quotas = new Quotas(holders);
-    this.#work = work;
+    this.#dispatcher = dispatcher;
     this.#watches = watches;
     this.#limits = limits;
     this.#accounts = accounts;
@@ -273,7 +273,7 @@ export class LiveSessions {
   #endConversation({ sessionId, connection }: LiveSession): void {
     if (connection === undefined) return;
     this.#watches.removeAll(connection.connectionId);
-    this.#work()?.disconnected(sessionId);
+    this.#dispatcher()?.disconnected(sessionId);
   }
 }
 

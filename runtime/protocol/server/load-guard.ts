@@ -35,9 +35,9 @@ export class LoadGuard {
   }
 
   #freeBytesIfTight(liveBytes: number): number | undefined {
-    const share = liveBytes / this.#limitBytes;
-    this.#tightCount = share > TIGHT_FRACTION ? this.#tightCount + 1 : 0;
-    if (share <= FULL_FRACTION && this.#tightCount <= TIGHT_COLLECTIONS_MAX) return undefined;
+    const fraction = liveBytes / this.#limitBytes;
+    this.#tightCount = fraction > TIGHT_FRACTION ? this.#tightCount + 1 : 0;
+    if (fraction <= FULL_FRACTION && this.#tightCount <= TIGHT_COLLECTIONS_MAX) return undefined;
     const grownBytes = liveBytes - this.#startBytes;
     if (this.#loadedBytes === 0 || grownBytes <= 0) return undefined;
     return ((this.#limitBytes - liveBytes) * this.#loadedBytes) / grownBytes;

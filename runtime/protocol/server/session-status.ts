@@ -74,7 +74,7 @@ export function* sessionStatuses(
       leaseLeftMs: Number.isFinite(leaseEndsAt) ? Math.max(0, leaseEndsAt - now) : undefined,
       requestsPending: (served?.proposalCount ?? 0) + (queriesPending.get(sessionId) ?? 0),
       serverRequestsPending: session.outbox.length,
-      workHeld: replicated.workHeldBy(session),
+      workHeld: replicated.jobsHeldBy(session),
     };
   }
 }

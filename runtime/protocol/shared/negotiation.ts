@@ -25,22 +25,22 @@ export interface ClientOffer {
   /** The session timeout that the client asks for. */
   readonly sessionTimeoutMs: number | undefined;
   /** How many jobs the client takes at once. Only a client with job handlers sets it. */
-  readonly workMax?: number | undefined;
+  readonly jobsMax?: number | undefined;
   /** The versions of the application's schema in which a worker reads its jobs. */
-  readonly workVersions?: readonly number[] | undefined;
+  readonly jobVersions?: readonly number[] | undefined;
   /** Whether the client is a gateway that understands job notices, and confirms its jobs. */
   readonly takesNotices?: boolean | undefined;
 }
 
 /** Adds the client's offer to the application's capabilities. A client that speaks only version 1 adds nothing. */
 export function withOffer(capabilities: Capabilities, offer: ClientOffer): Capabilities {
-  const { protocolVersionMax, sessionTimeoutMs, workMax, workVersions } = offer;
+  const { protocolVersionMax, sessionTimeoutMs, jobsMax, jobVersions } = offer;
   if (protocolVersionMax === 1) return capabilities;
   const asked = sessionTimeoutMs === undefined ? {} : { [TIMEOUT_NAME]: String(Math.ceil(sessionTimeoutMs)) };
-  const work = workMax === undefined ? {} : { [WORK_NAME]: String(workMax) };
-  const read = workVersions === undefined ? {} : { [WORK_VERSIONS_NAME]: workVersions.join(",") };
+  const jobs = jobsMax === undefined ? {} : { [JOBS_MAX_NAME]: String(jobsMax) };
+  const read = jobVersions === undefined ? {} : { [JOB_VERSIONS_NAME]: jobVersions.join(",") };
   const notices = offer.takesNotices === true ? { [NOTICES_NAME]: "1" } : {};
-  return { ...capabilities, [VERSIONS_NAME]: `1..${protocolVersionMax}`, ...asked, ...work, ...read, ...notices };
+  return { ...capabilities, [VERSIONS_NAME]: `1..${protocolVersionMax}`, ...asked, ...jobs, ...read, ...notices };
 }
 
 /** The session timeout that a client's capabilities ask for. */
@@ -50,14 +50,14 @@ export function askedTimeoutMs(capabilities: Capabilities): number | undefined {
 }
 
 /** How many jobs a client takes at once; `undefined` for a client without job handlers. */
-export function askedWorkMax(capabilities: Capabilities): number | undefined {
-  const text = capabilities[WORK_NAME] ?? "";
-  return WORK_FORM.test(text) ? Number(text) : undefined;
+export function askedJobsMax(capabilities: Capabilities): number | undefined {
+  const text = capabilities[JOBS_MAX_NAME] ?? "";
+  return JOBS_MAX_FORM.test(text) ? Number(text) : undefined;
 }
 
 /** The versions of the application's schema that a worker reads; `undefined` if it names none. */
-export function askedWorkVersions(capabilities: Capabilities): readonly number[] | undefined {
-  return versionsIn(capabilities[WORK_VERSIONS_NAME] ?? "");
+export function askedJobVersions(capabilities: Capabilities): readonly number[] | undefined {
+  return versionsIn(capabilities[JOB_VERSIONS_NAME] ?? "");
 }
 
 /** Reads a list of versions such as `1, 2`; `undefined` for any other text. */
@@ -78,13 +78,13 @@ export function offerProblem(capabilities: Capabilities, version: ProtocolVersio
       return `${VERSIONS_NAME} is "${shortened(versions)}", it must be two versions around ${version}, such as 1..2`;
     }
   }
-  const work = capabilities[WORK_NAME];
-  if (work !== undefined && !WORK_FORM.test(work)) {
-    return `${WORK_NAME} is "${shortened(work)}", it must be a whole number from 1 to 9999`;
+  const jobsMax = capabilities[JOBS_MAX_NAME];
+  if (jobsMax !== undefined && !JOBS_MAX_FORM.test(jobsMax)) {
+    return `${JOBS_MAX_NAME} is "${shortened(jobsMax)}", it must be a whole number from 1 to 9999`;
   }
-  const read = capabilities[WORK_VERSIONS_NAME];
+  const read = capabilities[JOB_VERSIONS_NAME];
   if (read !== undefined && versionsIn(read) === undefined) {
-    return `${WORK_VERSIONS_NAME} is "${shortened(read)}", it must be a list of versions such as 1,2`;
+    return `${JOB_VERSIONS_NAME} is "${shortened(read)}", it must be a list of versions such as 1,2`;
   }
   const timeout = capabilities[TIMEOUT_NAME];
   if (timeout === undefined || TIMEOUT_FORM.test(timeout)) return undefined;
@@ -126,10 +126,10 @@ function shortened(text: string): string {
 const VERSION_3_MARK = 0x7a72_0003n;
 const VERSIONS_NAME = `${reservedPrefix}versions`;
 const TIMEOUT_NAME = `${reservedPrefix}session-timeout-ms`;
-const WORK_NAME = `${reservedPrefix}work-max`;
-const WORK_VERSIONS_NAME = `${reservedPrefix}work-versions`;
+const JOBS_MAX_NAME = `${reservedPrefix}work-max`;
+const JOB_VERSIONS_NAME = `${reservedPrefix}work-versions`;
 const NOTICES_NAME = `${reservedPrefix}work-notices`;
-const WORK_FORM = /^[1-9]\d{0,3}$/;
+const JOBS_MAX_FORM = /^[1-9]\d{0,3}$/;
 const VERSIONS_FORM = /^([1-9]\d{0,2})\.\.([1-9]\d{0,2})$/;
 const TIMEOUT_FORM = /^[1-9]\d{0,9}$/;
 

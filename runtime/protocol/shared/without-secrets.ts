@@ -26,9 +26,9 @@ function looksRandom(text: string): boolean {
 }
 
 /** Whether a text has letters of both cases, and more than this fraction of the letters is not part of a word. */
-function hasRandomCase(text: string, share: number): boolean {
+function hasRandomCase(text: string, fraction: number): boolean {
   const letters = (part: string) => part.replace(/[^a-z]/gi, "").length;
-  return /[a-z]/.test(text) && threeCapitals.test(text) && letters(text.replace(words, "")) > share * letters(text);
+  return /[a-z]/.test(text) && threeCapitals.test(text) && letters(text.replace(words, "")) > fraction * letters(text);
 }
 
 const hidden = "(hidden)";

@@ -11,7 +11,7 @@ export interface Reviewable {
   /** `undefined` for a client that has a key. The transport closes such a client's connection if necessary. */
   readonly proof: Proof | undefined;
   /** The job types that it runs; `undefined` until a connection has had a handshake. */
-  work: readonly string[] | undefined;
+  jobTypes: readonly string[] | undefined;
   /** Asks the application's `authorize` again, and resolves with the reason if it refuses. Never rejects. */
   readonly objection?: (() => Promise<string | undefined>) | undefined;
   end(ending: Ending): void;
@@ -77,7 +77,7 @@ export class AccessReviews {
     if (!this.#gate.hasRules && !isAskedAgain(stay)) return;
     this.#due.set(stay, this.#clock.now() + this.#limits.callerReviewMs);
     this.#stopTimer ??= this.#clock.after(this.#limits.callerReviewMs, this.#checkDue);
-    if (stay.work !== undefined) this.judge(stay);
+    if (stay.jobTypes !== undefined) this.judge(stay);
   }
 
   leave(stay: Reviewable): void {
@@ -91,7 +91,7 @@ export class AccessReviews {
   /** Asks the gate about a stay now, and ends it if the gate says so. */
   judge(stay: Reviewable, found?: Finding): void {
     if (!this.#all.has(stay)) return;
-    const ending = this.#reads.note(stay, (reader) => this.#gate.ending(stay.identified, stay.work, found, reader));
+    const ending = this.#reads.note(stay, (reader) => this.#gate.ending(stay.identified, stay.jobTypes, found, reader));
     if (ending === "migrating") this.#migrating.add(stay);
     else this.#migrating.delete(stay);
     if (ending !== undefined && ending !== "migrating") this.#end(stay, ending);

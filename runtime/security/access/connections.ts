@@ -39,7 +39,7 @@ export class GatedConnections {
     const stay: Reviewable = {
       identified: this.#gate.enter(client, proof?.claims),
       proof,
-      work: undefined,
+      jobTypes: undefined,
       objection: objection && (() => objection(connectionId, client)),
       end: (ending) => this.#shutOut(connectionId, ending),
     };
@@ -60,13 +60,13 @@ export class GatedConnections {
   refusal(connectionId: ConnectionId, request: AuthorizationRequest): Decision | undefined {
     const gate = this.#gate;
     const stay = this.#open.get(connectionId);
-    const work = gate.workIn(Object.keys(request.capabilities));
-    const denial = gate.refusal(stay?.identified ?? gate.enter(request, undefined), work);
+    const jobTypes = gate.jobTypesIn(Object.keys(request.capabilities));
+    const denial = gate.refusal(stay?.identified ?? gate.enter(request, undefined), jobTypes);
     if (denial?.type === "undecided") throw denial.error;
     if (denial !== undefined) return { allow: false, reason: denial.reason };
     if (stay === undefined) return undefined;
     // Keeps checking the earlier job types too: if this handshake fails, the connection still has them.
-    stay.work = [...new Set([...(stay.work ?? []), ...work])];
+    stay.jobTypes = [...new Set([...(stay.jobTypes ?? []), ...jobTypes])];
     this.#accessReviews.judge(stay);
     return undefined;
   }

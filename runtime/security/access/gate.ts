@@ -123,7 +123,7 @@ export class Gate {
   }
 
   /** The job types among these capabilities. */
-  workIn(capabilities: readonly string[]): readonly string[] {
+  jobTypesIn(capabilities: readonly string[]): readonly string[] {
     return capabilities.filter((name) => this.#jobTypes.has(name));
   }
 
@@ -174,7 +174,7 @@ export class Gate {
         : (identified.denial ?? this.#byRules(identified, capabilities));
     const { user } = identified.client;
     if (user === undefined || workers === undefined || workers.includes(user)) return undefined;
-    if (this.workIn(capabilities).length === 0) return undefined;
+    if (this.jobTypesIn(capabilities).length === 0) return undefined;
     return { type: "forbidden", reason: "this user is not among the workers that the server names" };
   }
 
@@ -183,12 +183,12 @@ export class Gate {
    * or claims ends nothing, and neither does a table that is being loaded. `"migrating"`: it may stay until a locked
    * table is unlocked, and is checked then.
    *
-   * `work`: the job types that it runs; `undefined` before its handshake. `found`: absent if its token was not checked
+   * `jobTypes`: the job types that it runs; `undefined` before its handshake. `found`: absent if its token was not checked
    * again. `reader` learns which rows the rules have read.
    */
   ending(
     identified: IdentifiedClient,
-    work: readonly string[] | undefined,
+    jobTypes: readonly string[] | undefined,
     found?: Finding,
     reader?: RuleReader,
   ): Ending | "migrating" | undefined {
@@ -201,7 +201,7 @@ export class Gate {
     const fresh = this.enter(identified.client, user === undefined ? identified.proven : user.claims);
     if (isOtherTenant(identified.tenant, fresh.tenant)) return { type: "unproven" };
     const present = fresh.denial?.type === "undecided" ? identified : fresh;
-    const denial = work && (present.denial ?? this.#byRules(present, work, reader));
+    const denial = jobTypes && (present.denial ?? this.#byRules(present, jobTypes, reader));
     if (denial?.type === "forbidden") return denial;
     // A rule that throws denies access. The error is reported to the operator at the client's next attempt.
     const hasFailed = denial !== undefined && !isLockedTable(denial.error);

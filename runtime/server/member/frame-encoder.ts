@@ -9,10 +9,10 @@ import { WireError } from "../../wire/index.ts";
  * A message that the client's version cannot carry is reported and left out. Throwing would let any old client stop the server.
  */
 export class FrameEncoder {
-  readonly #report: (report: ServerReport) => void;
+  readonly #report: (event: ServerReport) => void;
   #last: { readonly message: ServerMessage; readonly version: ProtocolVersion; readonly frame: Uint8Array } | undefined;
 
-  constructor(report: (report: ServerReport) => void) {
+  constructor(report: (event: ServerReport) => void) {
     this.#report = report;
   }
 

@@ -79,7 +79,7 @@ export interface GatewayRoute {
   queryWithoutSession(query: Uint8Array, caller: string): Promise<Answers["query"]>;
   /** @internal */
   commitProblem(): ServerStatus["commitProblem"];
-  report(report: ServerReport): void;
+  report(event: ServerReport): void;
   /** @internal Called regularly with the reason while the gateway has no connection, and with `undefined` when it has one. */
   noteLink?(problem: string | undefined): void;
 }

@@ -9,7 +9,7 @@ import { UnavailableError } from "../../storage/engine/consensus.ts";
 import { limits } from "../limits.ts";
 
 export interface BuildingMember {
-  report(report: ServerReport): void;
+  report(event: ServerReport): void;
   /** Whether the disk has yet to take the earlier changes. */
   isBehind(): boolean;
   isNearlyFull(): boolean;

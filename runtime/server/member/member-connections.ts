@@ -46,7 +46,7 @@ export class MemberConnections {
   readonly #gated: GatedConnections;
   readonly #sendBacklogs: SendBacklogs;
   readonly #addressCheck: AddressCheck;
-  readonly #encoder = new FrameEncoder((report) => this.#parts.options.onReport(report));
+  readonly #encoder = new FrameEncoder((event) => this.#parts.options.onReport(event));
   readonly #claims: MemberClaims;
   /** Resolves when the start no longer waits for its listeners. */
   #listening: Promise<unknown> | undefined;

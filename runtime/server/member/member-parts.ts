@@ -35,7 +35,7 @@ import type { Stepper } from "./stepper.ts";
 
 /** Builds the core of one member and the parts around it, and connects them with each other. */
 export class MemberParts {
-  /** The reports of all parts go through the supervision, which keeps them back during a handler's call. */
+  /** The events of all parts go through the supervision, which keeps them back during a handler's call. */
   readonly options: CheckedServerOptions;
   readonly state: MemberState;
   readonly telemetry: ServerTelemetry | undefined;
@@ -72,7 +72,7 @@ export class MemberParts {
     this.members = given.members;
     this.#shell = shell;
     this.supervision = new Supervision(given, members);
-    const onReport = this.supervision.reports.report;
+    const onReport = this.supervision.events.report;
     const options = { ...given, onReport };
     this.options = options;
 

@@ -12,11 +12,11 @@ import { limits } from "../limits.ts";
  */
 export class SendBacklogs {
   readonly #queueOf: (connectionId: RoutingId) => SendQueue | undefined;
-  readonly #report: (report: ServerReport) => void;
+  readonly #report: (event: ServerReport) => void;
   readonly #accounts = new Map<RoutingId, string>();
   #uncheckedBytes = 0;
 
-  constructor(queueOf: (connectionId: RoutingId) => SendQueue | undefined, report: (report: ServerReport) => void) {
+  constructor(queueOf: (connectionId: RoutingId) => SendQueue | undefined, report: (event: ServerReport) => void) {
     this.#queueOf = queueOf;
     this.#report = report;
   }

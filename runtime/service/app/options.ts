@@ -57,7 +57,7 @@ export function checkApp(options: AppOptions, stateMachine: StateMachine): Check
   const calls = callsOf(stateMachine);
   if (calls === undefined)
     throw wrongOption(jobs === undefined ? "routes" : "jobs", "needs a service whose schema has the short form");
-  const { handlers, workMax } = checkWorkerOptions(jobs === undefined ? {} : { jobs, jobConcurrency });
+  const { handlers, jobsMax } = checkWorkerOptions(jobs === undefined ? {} : { jobs, jobConcurrency });
   checkJobTypes(jobs, calls.jobs);
   const introduction = introductionOf(stateMachine, runAs);
   const table = new RouteTable(routes);
@@ -66,7 +66,7 @@ export function checkApp(options: AppOptions, stateMachine: StateMachine): Check
     calls,
     introduction,
     jobs: handlers,
-    jobConcurrency: workMax,
+    jobConcurrency: jobsMax,
     routes: table,
   };
 }

@@ -64,7 +64,7 @@ export class Responder {
   readonly #messages: ReadonlyMap<number | undefined, Messages>;
   readonly #link: ClusterLink;
   readonly #version: ActiveVersion;
-  readonly #work: WorkerRoutes;
+  readonly #workerRoutes: WorkerRoutes;
   readonly #waitingReports: WaitingReports;
   readonly #batches: Batches;
   readonly #route: GatewayRoute;
@@ -98,8 +98,8 @@ export class Responder {
     const { memberId } = options.server.status();
     this.#observer = new RequestObserver(memberId, route.telemetry, options.requestLogger, this.#answers);
     const link = new ClusterLink(route, {
-      work: (job) => this.#work.arrived(job),
-      connected: () => this.#work.reconnected(),
+      jobArrived: (job) => this.#workerRoutes.arrived(job),
+      connected: () => this.#workerRoutes.reconnected(),
     });
     const catchUp = new CatchUp(options.server, route, link);
     this.#callers = new Callers(options, route, catchUp);
@@ -107,7 +107,7 @@ export class Responder {
     const allowances = new Allowances(route, options.requestsPerSecond);
     const kinds = new JobTypes(route, catchUp);
     const receipts = new JobReceipts(route, catchUp);
-    const work = new WorkerRoutes({ definition, link, version, kinds, receipts, allowances });
+    const workerRoutes = new WorkerRoutes({ definition, link, version, kinds, receipts, allowances });
     const commands = new Commands(link, allowances);
     const { flows } = definition;
     this.#batches = new Batches({
@@ -116,7 +116,7 @@ export class Responder {
       allowances,
       observer: this.#observer,
       commands,
-      work,
+      workerRoutes,
       problemOf: this.#problemOf,
     });
     this.#messages = new Map(
@@ -125,7 +125,7 @@ export class Responder {
     this.#link = link;
     this.#version = version;
     this.#allowances = allowances;
-    this.#work = work;
+    this.#workerRoutes = workerRoutes;
     this.#waitingReports = new WaitingReports(route, link, allowances.bodies);
     this.#commands = commands;
     this.#route = route;
@@ -155,16 +155,16 @@ export class Responder {
         const route = this.routes.find(incoming.method, incoming.target);
         checkTransferCoding(incoming.headers);
         this.#strays.check(incoming.target, template ?? "");
-        const work = "flow" in route && route.flow.kind === "work" ? capabilityOf(route.flow) : undefined;
+        const jobType = "flow" in route && route.flow.kind === "work" ? capabilityOf(route.flow) : undefined;
         try {
-          caller = await this.#callers.admit(visitor, work, request, ofRoute?.caller);
+          caller = await this.#callers.admit(visitor, jobType, request, ofRoute?.caller);
         } catch (error) {
           if (error instanceof Problem && error.code === "ERR_MIGRATING")
             await this.#waitingReports.refused(route, incoming);
           throw error;
         }
         sending.account = caller.account;
-        const admitted = { incoming, ofRoute, visitor, caller, work, request, named, messages };
+        const admitted = { incoming, ofRoute, visitor, caller, jobType, request, named, messages };
         reply = await this.#serve(route, admitted, sending);
       }
       this.#observer.end(request, reply);
@@ -223,7 +223,7 @@ export class Responder {
   /** Ends the session with the cluster. Requests that still wait then fail. */
   async close(): Promise<void> {
     this.#commands.stop();
-    await this.#work.stop();
+    await this.#workerRoutes.stop();
     await this.#link.close();
     this.#observer.detach();
   }
@@ -286,20 +286,20 @@ export class Responder {
   }
 
   async #admitAgain(admitted: Admitted): Promise<Admitted> {
-    const { visitor, work, request, caller } = admitted;
-    return { ...admitted, caller: await this.#callers.admit(visitor, work, request, caller) };
+    const { visitor, jobType, request, caller } = admitted;
+    return { ...admitted, caller: await this.#callers.admit(visitor, jobType, request, caller) };
   }
 
   /** Withdraws a request that still waits for a leader when its caller's token expires or is revoked. */
   #postWhileAdmitted(route: PostRoute, admitted: Admitted, body: Body): Promise<Reply> {
-    const { visitor, caller, work } = admitted;
+    const { visitor, caller, jobType } = admitted;
     const [waiting, lost] = [new RequestLifetime(), new AbortController()];
     waiting.whenOver(() => {
       // The leader applies the service's rules itself, and a change of version is no reason to give up.
       const { refusal } = waiting;
       if (refusal instanceof Problem && refusal.status < 500) lost.abort(refusal);
     });
-    this.#callers.keep(visitor, caller, work, waiting);
+    this.#callers.keep(visitor, caller, jobType, waiting);
     const post = async () => this.#post(route, { ...admitted, caller: { ...caller, signal: lost.signal } }, body);
     return post().finally(() => waiting.end());
   }
@@ -310,24 +310,26 @@ export class Responder {
       case "take": {
         const format = formatOfAnswer(incoming.headers, body.format);
         return this.#poll(route.flow, admitted, (poll) =>
-          this.#work.take(capabilityOf(route.flow), admitted, format, poll),
+          this.#workerRoutes.take(capabilityOf(route.flow), admitted, format, poll),
         );
       }
       case "done": {
         const receipt = receiptOf(incoming.headers["work-receipt"]);
-        return this.#work.report(route.flow, route.attempt, { result: body, receipt }, caller, messages);
+        return this.#workerRoutes.report(route.flow, route.attempt, { result: body, receipt }, caller, messages);
       }
       case "failed":
-        return this.#work.report(route.flow, route.attempt, failureOf(body), caller, messages);
+        return this.#workerRoutes.report(route.flow, route.attempt, failureOf(body), caller, messages);
       case "extend":
-        return this.#work.extend(route.flow, route.attempt, incoming, caller);
+        return this.#workerRoutes.extend(route.flow, route.attempt, incoming, caller);
       case "batch":
         expectJsonAnswer(incoming.headers);
         refuseUselessKey(incoming.headers, "give each command an idempotencyKey");
         return this.#batches.commands({ body, caller, request, messages });
       case "reserve":
         expectJsonAnswer(incoming.headers);
-        return this.#poll(route.flow, admitted, (poll) => this.#work.reserve(capabilityOf(route.flow), admitted, poll));
+        return this.#poll(route.flow, admitted, (poll) =>
+          this.#workerRoutes.reserve(capabilityOf(route.flow), admitted, poll),
+        );
       case "begin":
         expectJsonAnswer(incoming.headers);
         return this.#batches.begin(route.flow, { body, caller, request, messages });
@@ -482,7 +484,7 @@ interface Admitted {
   readonly visitor: Visitor;
   readonly caller: Caller;
   /** The job type that the request takes or finishes, if any. */
-  readonly work: string | undefined;
+  readonly jobType: string | undefined;
   readonly request: ObservedRequest;
   /** The version in the path. */
   readonly named: number | undefined;

@@ -5,7 +5,7 @@ import { loggableMessageOf } from "../../protocol/shared/own-errors.ts";
 import { checkKeys, describe, withMethods } from "../../shared/shell/check-options.ts";
 import { GENERATE_AGAIN } from "../../wire/generated-code.ts";
 import type { FlowDefinition, ServiceDefinition } from "./definition.ts";
-import { type AnyHandlers, workOptionsOf } from "./service-code.ts";
+import { type AnyHandlers, jobOptionsOf } from "./service-code.ts";
 import { checkJobOptions } from "./transactions/service-jobs.ts";
 
 /** The versions of a service's behaviour. By default the service has the version of its schema. */
@@ -202,7 +202,7 @@ function checkHandler(section: string, name: string, handler: unknown): void {
       if (!Number.isInteger(combineMax) || combineMax < 1)
         throw new RangeError("combineMax must be a whole number from 1");
       checkJobOptions(handler as object);
-      planOf(workOptionsOf(handler as object));
+      planOf(jobOptionsOf(handler as object));
     } catch (cause) {
       const problem = (cause instanceof TypeError && loggableMessageOf(cause)) || (cause as Error).message;
       throw new InvalidArgumentError(`${path}: ${problem}`, { cause });

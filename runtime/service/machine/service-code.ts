@@ -49,7 +49,7 @@ export interface ServiceCode {
   /** `undefined` unless the schema has `caller`. */
   readonly guard: ServiceGuard | undefined;
   /** The options that are given beside the handlers of a job type, with the defaults for the running call. */
-  workOptionsIn(call: RunningTransaction, jobType: string): WorkOptions;
+  jobOptionsIn(call: RunningTransaction, jobType: string): WorkOptions;
   schemaVersionOf(version: number): number;
 }
 
@@ -58,8 +58,8 @@ interface RunningTransaction {
   readonly context: ApplyContext;
 }
 
-export function workOptionsLookup({ work = {} }: AnyHandlers): ServiceCode["workOptionsIn"] {
-  const given = new Map(Object.entries(work).map(([name, handler]) => [name, workOptionsOf(handler)]));
+export function jobOptionsLookup({ work = {} }: AnyHandlers): ServiceCode["jobOptionsIn"] {
+  const given = new Map(Object.entries(work).map(([name, handler]) => [name, jobOptionsOf(handler)]));
   return ({ database, context }, jobType) => {
     const options = given.get(jobType) ?? {};
     return predates("patientJobs", database, context)
@@ -71,7 +71,7 @@ export function workOptionsLookup({ work = {} }: AnyHandlers): ServiceCode["work
 /** With the default pauses these last eight hours, which outlasts most outages of a provider. Logs depend on the number. */
 const PATIENT_ATTEMPTS = 20;
 
-export function workOptionsOf({
+export function jobOptionsOf({
   done,
   failed,
   combine,

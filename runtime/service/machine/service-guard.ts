@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { RecentMap } from "../../protocol/collections/recent-map.ts";
 import type { ApplyContext, Asking, Guard, RuleReader } from "../../protocol/replicated/state-machine.ts";
-import { thrownIn } from "../../protocol/replicated/state-machine-report.ts";
+import { thrownIn } from "../../protocol/replicated/state-machine-event.ts";
 import { groupAccount } from "../../protocol/shared/caller-context.ts";
 import type { JobNames } from "../../protocol/shared/job-names.ts";
 import { printRefusal } from "../../protocol/shared/old-protocols/error-texts.ts";

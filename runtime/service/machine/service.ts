@@ -15,7 +15,7 @@ import type {
   WorkContext,
   WorkDoneContext,
 } from "../../protocol/replicated/state-machine.ts";
-import { thrownIn } from "../../protocol/replicated/state-machine-report.ts";
+import { thrownIn } from "../../protocol/replicated/state-machine-event.ts";
 import type { WithSystemCalls } from "../../protocol/replicated/system-calls.ts";
 import type { TableSizes } from "../../protocol/server/heap-budget.ts";
 import { JobNames } from "../../protocol/shared/job-names.ts";
@@ -38,7 +38,7 @@ import { ServiceMessages } from "./messages/service-messages.ts";
 import { continueRewriting, formerEventsOf } from "./old-formats/former-events.ts";
 import { predatesConversionDigest } from "./old-formats/former-rules.ts";
 import { digestOfUnconverted } from "./old-formats/unconverted-rows.ts";
-import { type AnyHandlers, type Context, type ServiceCode, workOptionsLookup } from "./service-code.ts";
+import { type AnyHandlers, type Context, jobOptionsLookup, type ServiceCode } from "./service-code.ts";
 import { type AnyRules, ServiceGuard } from "./service-guard.ts";
 import type { ActiveVersion } from "./snapshots/snapshot-facts.ts";
 import { restored, UnreadableTablesError, viewOf, viewWith } from "./snapshots/table-snapshots.ts";
@@ -145,7 +145,7 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
       functions,
       messages: this.#messages,
       jobNames,
-      workOptionsIn: workOptionsLookup(handlers),
+      jobOptionsIn: jobOptionsLookup(handlers),
       schemaVersionOf: this.schemaVersionOf,
     };
     this.#current = { calls: new Transactions(code, new Database(definition)) };

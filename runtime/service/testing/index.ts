@@ -22,6 +22,7 @@ export type { EngineCluster, EngineConformanceOptions, EngineFeature } from "./e
 export { StateMachineFault } from "./fault.ts";
 export { type Replay, type Replayed, type ReplayOptions, replay } from "./replay.ts";
 export { type TestApp, testApp } from "./test-app.ts";
+export type { PieceOf, TestAttempt } from "./test-attempt.ts";
 export {
   type TestMachine,
   type TestMachineOptions,
@@ -41,4 +42,3 @@ export {
 } from "./test-service.ts";
 export type { TestSession, WithTakeJob } from "./test-session.ts";
 export type { TestWatch } from "./test-watch.ts";
-export type { PieceOf, TestAttempt } from "./test-work.ts";

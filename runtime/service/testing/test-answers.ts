@@ -1,6 +1,6 @@
 import { refusedError } from "../../protocol/client/call-errors.ts";
 import type { RunningAttempt, StateEffect } from "../../protocol/replicated/state-effect.ts";
-import { refusalOfThrown } from "../../protocol/replicated/state-machine-report.ts";
+import { refusalOfThrown } from "../../protocol/replicated/state-machine-event.ts";
 import { invalidRequest } from "../../protocol/server/invalid-request.ts";
 import { RequestError } from "../../protocol/shared/errors.ts";
 import { refusalOf } from "../../protocol/shared/refusal.ts";

@@ -5,11 +5,11 @@ import { describe } from "../../shared/shell/check-options.ts";
 import { offerCaller } from "../app/as-caller.ts";
 import { type AppOptions, checkApp } from "../app/options.ts";
 import { StateMachineFault } from "./fault.ts";
+import type { TestAttempt } from "./test-attempt.ts";
 import { testClient } from "./test-client.ts";
 import { Machine, type TestMachine, type TestSessionOptions } from "./test-machine.ts";
 import { admitSender, answerRefusal } from "./test-sender.ts";
 import type { Session } from "./test-session.ts";
-import type { TestAttempt } from "./test-work.ts";
 
 /** The workers and routes of a service under test. */
 export interface TestApp {

@@ -46,9 +46,9 @@ export class TestCaller {
   }
 
   /** Why the caller may not run the job types among these capabilities. Throws what a rule throws. */
-  refusalOfWork(capabilities: readonly string[]): string | undefined {
-    const work = this.#gate.workIn(capabilities);
-    const denial = work.length === 0 ? undefined : this.#gate.refusal(this.#enter(), work);
+  refusalOfJobs(capabilities: readonly string[]): string | undefined {
+    const jobTypes = this.#gate.jobTypesIn(capabilities);
+    const denial = jobTypes.length === 0 ? undefined : this.#gate.refusal(this.#enter(), jobTypes);
     if (denial?.type === "undecided") throw denial.error;
     return denial?.reason;
   }

@@ -38,14 +38,14 @@ export class TestJobs {
       entryUnixMs: unixMs,
       groupOf: () => "with a custom key",
       typeAdded: (capability) => {
-        for (const sessionId of replicated.work.routes.sessionsWith(capability)) this.#slotsOf(sessionId, capability);
+        for (const sessionId of replicated.jobs.routes.sessionsWith(capability)) this.#slotsOf(sessionId, capability);
       },
       priorityFailed({ capability }, cause) {
         if (isExpected(cause)) return;
         throw new StateMachineFault(`work.${capability}.priority has failed: ${textOf(cause)}`, { cause });
       },
     });
-    for (const { workId, capability, policy } of replicated.work.jobs())
+    for (const { workId, capability, policy } of replicated.jobs.jobs())
       if (policy !== undefined) this.#follow(workId, capability);
   }
 
@@ -63,7 +63,7 @@ export class TestJobs {
   decide(records: readonly LogRecord[]): JobDecisions | undefined {
     const ends: EndAttempt[] = [];
     for (const { name: workId, atUnixMs: until } of this.#timeLimits.due(this.#unixMs())) {
-      const { begun: attempt, holder } = this.#replicated.work.get(workId) as Job;
+      const { begun: attempt, holder } = this.#replicated.jobs.get(workId) as Job;
       ends.push({ workId, attempt, until, counts: true });
       if (holder !== undefined) this.#silent.add(holder);
     }
@@ -79,7 +79,7 @@ export class TestJobs {
   }
 
   applied(effects: readonly StateEffect[]): void {
-    const { work, sessions } = this.#replicated;
+    const { jobs, sessions } = this.#replicated;
     for (const effect of effects) {
       if (effect.type === "extended") this.#follow(effect.attempt.workId, effect.attempt.capability);
       else if (effect.type === "ended") this.#sessionEnded(effect.sessionId);
@@ -91,7 +91,7 @@ export class TestJobs {
     for (const { workId, capability } of this.#choice?.jobs ?? []) this.#follow(workId, capability);
     for (const slotGroup of this.#choice?.slotGroups ?? []) this.#scheduler.wake(slotGroup);
     this.#choice = undefined;
-    for (const [workId, capability] of work.moved) this.#follow(workId, capability);
+    for (const [workId, capability] of jobs.moved) this.#follow(workId, capability);
     for (const all of this.#clients.values()) for (const slots of all.values()) this.#scheduler.wake(slots);
   }
 
@@ -106,7 +106,7 @@ export class TestJobs {
   }
 
   #follow(workId: WorkId, capability: string): void {
-    const job = this.#replicated.work.get(workId);
+    const job = this.#replicated.jobs.get(workId);
     this.#scheduler.follow(workId, capability);
     if (job === undefined || !isRunning(job)) this.#timeLimits.delete(workId);
     else this.#timeLimits.set({ name: workId, atUnixMs: job.until ?? 0, position: 0 });
@@ -141,9 +141,9 @@ class ClientSlots implements SlotGroup {
   }
 
   get room(): number {
-    const { work, sessions, limits } = this.#replicated;
+    const { jobs, sessions, limits } = this.#replicated;
     if (!sessions.has(this.sessionId) || this.#silent.has(this.sessionId)) return 0;
-    const given = [...(work.givenTo(this.sessionId) ?? [])];
+    const given = [...(jobs.givenTo(this.sessionId) ?? [])];
     const heldCount = given.filter(
       ({ stage, capability }) => stage === "Held" && capability === this.#capability,
     ).length;

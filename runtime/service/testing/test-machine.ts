@@ -195,8 +195,8 @@ export class Machine<Codec extends ClientCodec> implements TestMachine<Codec> {
   get figures(): StateFigures {
     const { replicated } = this.#log.member;
     const { figures } = replicated;
-    const work = new Map([...figures.work].map(([name, counts]) => [replicated.jobTypeOf(name), { ...counts }]));
-    return { ...figures, work };
+    const jobs = new Map([...figures.work].map(([name, counts]) => [replicated.jobTypeOf(name), { ...counts }]));
+    return { ...figures, work: jobs };
   }
 
   session(options: TestSessionOptions = {}): Promise<TestSession<Codec>> {
@@ -216,7 +216,7 @@ export class Machine<Codec extends ClientCodec> implements TestMachine<Codec> {
       ]),
     );
     const caller = new TestCaller(this.#log, owner, options.claims);
-    const refusal = caller.refusalOfWork(Object.keys(capabilities));
+    const refusal = caller.refusalOfJobs(Object.keys(capabilities));
     if (refusal !== undefined) throw new SessionError("ERR_UNAUTHORIZED", "not-applied", refusal);
     this.#sessionCount += 1;
     // Every run of a test has the same ids, so that they may stand in its expectations.

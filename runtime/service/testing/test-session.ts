@@ -27,11 +27,11 @@ import { keysOf } from "../../protocol/shared/job-notices.ts";
 import { limits } from "../../protocol/shared/limits.ts";
 import { checkKeys, text } from "../../shared/shell/check-options.ts";
 import { type Answer, answerTo, refusedBy } from "./test-answers.ts";
+import { type PieceOf, type TestAttempt, testAttempt } from "./test-attempt.ts";
 import type { TestCaller } from "./test-caller.ts";
 import type { TestLog } from "./test-log.ts";
 import type { QueryRun } from "./test-member.ts";
 import { type TestWatch, Watch } from "./test-watch.ts";
-import { type PieceOf, type TestAttempt, testAttempt } from "./test-work.ts";
 import { TestWorker } from "./test-worker.ts";
 
 /**
@@ -206,7 +206,7 @@ export class Session {
 
   async takeJob(jobType: string): Promise<TestAttempt<unknown, unknown> | undefined> {
     text("the capability", jobType);
-    const { jobPort, service, work } = this.#log.member.replicated;
+    const { jobPort, service, jobs } = this.#log.member.replicated;
     const capability = jobPort?.names?.capability(jobType) ?? jobType;
     this.#checkWorker(capability);
     // The second request withdraws the demand, so that a job which comes later waits for the test.
@@ -222,7 +222,7 @@ export class Session {
     };
     const { workId } = assigned;
     const keys = keysOf(
-      { workId, ...work.keyPrefixes.keysOf(workId, jobPort?.keysOf(workId)) },
+      { workId, ...jobs.keyPrefixes.keysOf(workId, jobPort?.keysOf(workId)) },
       service.identity?.storeId,
     );
     const payload = worker.payloadOf(assigned) ?? assigned.payload;
@@ -251,7 +251,7 @@ export class Session {
   }
 
   #checkWorker(capability: string): void {
-    const refusal = this.#caller.refusalOfWork([capability]);
+    const refusal = this.#caller.refusalOfJobs([capability]);
     if (refusal !== undefined) throw new RequestError("ERR_FORBIDDEN", "not-applied", refusal);
   }
 

@@ -4,7 +4,7 @@ import type { ServerReport } from "../../protocol/server/server-events.ts";
 /** `json` is for programs, and `text` for a terminal. */
 export type LineFormat = "json" | "text";
 
-export type StuckReport = ServerReport & { readonly type: "handlerStuck" };
+export type StuckEvent = ServerReport & { readonly type: "handlerStuck" };
 
 export function formatLine(format: LineFormat, level: string, fields: object, message: string): string {
   if (format === "json") return JSON.stringify({ time: new Date().toISOString(), level, msg: message, ...fields });
@@ -15,10 +15,10 @@ export function formatLine(format: LineFormat, level: string, fields: object, me
 }
 
 export const stuckLine = {
-  level: ({ hasEnded }: StuckReport): "warn" | "error" => (hasEnded ? "warn" : "error"),
-  message: ({ handler, advice, hasEnded }: StuckReport): string =>
+  level: ({ hasEnded }: StuckEvent): "warn" | "error" => (hasEnded ? "warn" : "error"),
+  message: ({ handler, advice, hasEnded }: StuckEvent): string =>
     `${handler} ${hasEnded ? "seemed stuck, but has ended" : "does not end"}. ${advice}`,
-  fields: ({ handler, index, at, cpuMs, skipCalls, hasEnded }: StuckReport): Record<string, unknown> => {
+  fields: ({ handler, index, at, cpuMs, skipCalls, hasEnded }: StuckEvent): Record<string, unknown> => {
     return { handler, index, at, cpuMs, skipCalls, hasEnded };
   },
 };

@@ -1,5 +1,5 @@
 import type { Member, MemberId } from "../../protocol/index.ts";
-import type { EngineReport } from "../../protocol/server/engine-report.ts";
+import type { EngineReport } from "../../protocol/server/engine-event.ts";
 import type { CheckpointRef } from "../state/files/checkpoint-files.ts";
 import type { QueryNoteStore } from "./query-notes.ts";
 
@@ -255,8 +255,8 @@ export interface Application {
    * services share uses them to keep the services apart.
    */
   members?(): readonly Member[];
-  /** Passes a report to the server's `onReport`, logger and metrics, or else to standard error. Never throws. */
-  onReport?(report: EngineReport): void;
+  /** Passes an event to the server's `onReport`, logger and metrics, or else to standard error. Never throws. */
+  onReport?(event: EngineReport): void;
   /**
    * Called whenever loading has advanced in a way that `onSnapshot` and `onEntry` do not show. Probes tell a long start
    * from a hang by these calls, so do not call it for an attempt that merely restarts.

@@ -158,7 +158,7 @@ export class SingleMemberEngine implements ConsensusEngine {
   async #load(application: Application): Promise<void> {
     try {
       const listener: StoreListener = {
-        onReport: (report) => application.onReport?.(report),
+        onReport: (event) => application.onReport?.(event),
         onShortOfSpace: () => {
           const comes = this.#requestSnapshot() || this.#isSavingSnapshot;
           if (comes && this.#stopping === undefined) this.#snapshotReserve.keep(() => this.#isSavingSnapshot);

@@ -154,7 +154,7 @@ test("a closing worker does not repeat a failed save while its reports have thei
   const session = new ClientSession({
     ...options,
     protocolVersionMax: 3,
-    workMax: 1,
+    jobsMax: 1,
     savesSession: true,
     limits: lowered,
   });

@@ -15,7 +15,7 @@ describe.each([1, 2] as const)("in format %i", (format) => {
     const stage = new ScriptedTable(own, { apply: (_, context) => Buffer.from(JSON.stringify(use(context) ?? null)) });
     stage.format = format;
     const effects = stage.entry(session("a"), stage.command("a", []));
-    return { answers: answersOf(effects), mistakes: mistakesOf(effects), jobs: [...stage.replicated.work.jobs()] };
+    return { answers: answersOf(effects), mistakes: mistakesOf(effects), jobs: [...stage.replicated.jobs.jobs()] };
   }
 
   test.each<[string, (context: CommandContext) => unknown]>([
@@ -55,7 +55,7 @@ test("a job is not added by the function that creates the payload of another, be
   expect(mistakesOf(stage.entry(session("a"), stage.command("a", [])))).toEqual([
     expect.stringContaining("must not add"),
   ]);
-  expect([...stage.replicated.work.jobs()]).toEqual([]);
+  expect([...stage.replicated.jobs.jobs()]).toEqual([]);
 });
 
 test("a timer cannot complete a job, because no session calls it", () => {
@@ -67,7 +67,7 @@ test("a timer cannot complete a job, because no session calls it", () => {
   ] as const;
   stage.entry(session("a", ["mail"]), stage.command("a", steps));
   stage.wake(1);
-  expect([completed, [...stage.replicated.work.jobs()].length]).toEqual([[false], 1]);
+  expect([completed, [...stage.replicated.jobs.jobs()].length]).toEqual([[false], 1]);
 });
 
 test("a job that workFailed of another one cancels does not fail too when their worker's session ends", () => {
@@ -80,13 +80,13 @@ test("a job that workFailed of another one cancels does not fail too when their 
   stage.entry(session("a"), session("worker", ["mail"], 2), stage.command("a", [add, add]));
   expect(stage.attemptsOf("worker")).toEqual(["1/1", "2/1"]);
   stage.entry({ type: "CloseSession", sessionId: "worker", reason: "Expired" });
-  expect([failed, [...stage.replicated.work.jobs()]]).toEqual([[[1, true]], []]);
+  expect([failed, [...stage.replicated.jobs.jobs()]]).toEqual([[[1, true]], []]);
 });
 
 test("an admin command does nothing to a state machine without system tables", () => {
   const stage = new ScriptedTable();
   expect(stage.entry(stage.command(OPERATOR_SESSION, [["add", "mail"]]))).toEqual([]);
-  expect([stage.replicated.lastAdminCommand, [...stage.replicated.work.jobs()]]).toEqual([undefined, []]);
+  expect([stage.replicated.lastAdminCommand, [...stage.replicated.jobs.jobs()]]).toEqual([undefined, []]);
 });
 
 describe("a query", () => {

@@ -13,7 +13,7 @@ function begin() {
   const decide = (decisions: Partial<JobDecisions>) => {
     const all = { ends: [], begins: [], limits: [], ...decisions };
     replicated.applyEntry({ ...stage.next([]), format: 3, decisions: all });
-    return [1, 2].map((workId) => replicated.work.get(workId)?.stage);
+    return [1, 2].map((workId) => replicated.jobs.get(workId)?.stage);
   };
   const give = (sessionId: string, ...workIds: number[]) =>
     decide({ begins: [{ sessionId, isGateway: false, room: 2, workIds, offers: [] }] });

@@ -27,7 +27,7 @@ function after(machine: StateMachine): ReplicatedState {
 test("a job has counted attempts without any options, and other work has none", () => {
   const job = after(adding((context) => jobsOf(context).add("a", piece)));
   expect(job.attempt(1)).toMatchObject({ attempt: 1, endsAtUnixMs: 300_000 });
-  expect(after(adding(({ work }) => work.add("a", piece))).work.get(1)).toMatchObject({ policy: undefined });
+  expect(after(adding(({ work }) => work.add("a", piece))).jobs.get(1)).toMatchObject({ policy: undefined });
 });
 
 test("a typed job is a message of the codec's part work", () => {

@@ -111,7 +111,7 @@ export class CallerClient extends SessionProcess {
       random: random.next,
       newNonce: () => BigInt(this.world.newId()),
       isAddress: () => true,
-      workMax: this.#kind === undefined ? undefined : 2,
+      jobsMax: this.#kind === undefined ? undefined : 2,
     });
     this.after(random.around(20), () => {
       this.step({ type: "connect" });
@@ -223,7 +223,7 @@ export class CallerClient extends SessionProcess {
     this.after(random.around(100), () => {
       if (!this.#running.delete(request)) return;
       const caller = this.#drawCaller();
-      if (caller === undefined) this.step({ type: "workEnded", request, outcome });
+      if (caller === undefined) this.step({ type: "jobEnded", request, outcome });
       else this.#request({ type: "FinishWork", workId, attempt, outcome }, this.world.callerContext(caller));
     });
   }

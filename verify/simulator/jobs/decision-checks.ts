@@ -75,7 +75,7 @@ export class DecisionChecks {
     const isHeld = service.some((record) => record.type === "Limits" && record.values["deadlinesPerEntryMax"] === 0);
     check(!isHeld, "timers", () => `${memberId} lets timers wait`);
     for (const { sessionId, isGateway, workIds, offers, room } of decisions?.begins ?? []) {
-      const capability = offers[0] ?? replicated.work.get(workIds[0] ?? 0)?.capability;
+      const capability = offers[0] ?? replicated.jobs.get(workIds[0] ?? 0)?.capability;
       const wanted = leadership.demands.get(`${sessionId} ${capability}`) ?? 0;
       check(!isGateway || room <= wanted, "worker's limit", () => `${sessionId} wants ${wanted} jobs, not ${room}`);
       const status = [...(core.endpoint?.sessions(member.nowMs) ?? [])].find((each) => each.sessionId === sessionId);
@@ -94,7 +94,7 @@ export class DecisionChecks {
 
   committed({ service = [] }: AppliedEntry, effects: readonly StateEffect[]): void {
     const { replicated } = this.#world.oracle;
-    const { paused } = replicated.work;
+    const { paused } = replicated.jobs;
     if (service.some(({ type }) => type === "PauseJobs")) this.#world.count("jobs: a type is paused");
     for (const effect of effects) {
       if (effect.type !== "assigned") continue;
@@ -102,8 +102,8 @@ export class DecisionChecks {
       check(!paused.has(capability), "pause", () => `job ${workId} begins while ${capability} is paused`);
     }
     if (service.some(({ type }) => type === "Format")) this.#world.count(`jobs: format ${replicated.service.format}`);
-    for (const { workId, begun } of replicated.work.jobs()) {
-      if (begun === 0 && !replicated.work.mayHaveRun(workId)) this.#unstarted.add(workId);
+    for (const { workId, begun } of replicated.jobs.jobs()) {
+      if (begun === 0 && !replicated.jobs.mayHaveRun(workId)) this.#unstarted.add(workId);
       else this.#unstarted.delete(workId);
       this.#checkUnstarted(workId);
     }
@@ -124,7 +124,7 @@ export class DecisionChecks {
   #checkEnd(member: MemberProcess, { begun, beganAtMs, reports }: Leadership, workId: number, attempt: number): void {
     const { memberId, replicated } = member;
     const { nowMs, profile } = this.#world;
-    const job = replicated.work.get(workId);
+    const job = replicated.jobs.get(workId);
     const timeoutMs = job?.policy?.timeoutMs ?? 0;
     const isReported = [...reports].some(
       (report) =>

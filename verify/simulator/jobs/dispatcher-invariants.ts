@@ -5,7 +5,11 @@ import type { ReplicatedState } from "../../../runtime/protocol/replicated/repli
 import { check } from "../violation.ts";
 
 /** Checks invariants 1 to 3 of `Dispatcher` after a member's step. `DecisionChecks` has the fourth. */
-export function checkDispatcher(core: MemberCore, { work }: ReplicatedState, effects: readonly MemberEffect[]): void {
+export function checkDispatcher(
+  core: MemberCore,
+  { jobs: work }: ReplicatedState,
+  effects: readonly MemberEffect[],
+): void {
   if (core.phase !== "serving") return;
   const lost = core.endpoint?.lostJobs() ?? [];
   check(lost.length === 0, "dispatcher invariants", () => `job ${lost[0]} has no lease, and is in no queue`);

@@ -62,7 +62,7 @@ export class SchedulingChecks {
    * Checks the order of started jobs against the leader's own state. Jobs that have lost an attempt are left out,
    * because they wait for a suitable worker.
    */
-  appends({ replicated: { work }, memberId }: MemberProcess, { decisions, epoch }: LogEntry): void {
+  appends({ replicated: { jobs: work }, memberId }: MemberProcess, { decisions, epoch }: LogEntry): void {
     const chosen = new Set(decisions?.begins.flatMap(({ workIds }) => workIds));
     if (chosen.size === 0) return;
     const left = [...work.jobs()].filter(

@@ -64,7 +64,7 @@ export class JobWorld extends ServiceWorld {
   #pauseJobs(): void {
     const { consensus, random, oracle } = this;
     this.after(random.around(700), () => this.#pauseJobs());
-    const paused = [...oracle.replicated.work.paused];
+    const paused = [...oracle.replicated.jobs.paused];
     const pauses = !this.isCalm && random.happens(0.3);
     if (!consensus.leader?.isUp || (!pauses && paused.length === 0)) return;
     const order: JobTypesCommand = pauses

@@ -26,8 +26,8 @@ const bugs: readonly Mutation[] = [
     name: "rule-for-first-answer",
     doc: "a watch meets its rule only before its first answer",
     file: "server/watches/watches.ts",
-    original: "this.#parts.replicated.guard && this.#ruleReads.note(",
-    mutated: "watch.sent !== undefined ? undefined : this.#ruleReads.note(",
+    original: "this.#parts.replicated.guard && this.#refusalByRule(",
+    mutated: "watch.sent !== undefined ? undefined : this.#refusalByRule(",
   },
   {
     name: "watch-outlives-row",

@@ -81,7 +81,7 @@ const bugs: readonly Mutation[] = [
     name: "concurrency-for-each-entry",
     doc: "an offer begins jobs beyond the concurrency",
     file: "replicated/jobs/job-decisions.ts",
-    original: "concurrency - (work.counts.get(capability)?.running ?? 0);",
+    original: "concurrency - (jobs.counts.get(capability)?.running ?? 0);",
     mutated: "concurrency;",
   },
   {
@@ -95,7 +95,7 @@ const bugs: readonly Mutation[] = [
     name: "offer-ignores-pause",
     doc: "a job of a paused type begins in the entry that adds it",
     file: "replicated/jobs/job-decisions.ts",
-    original: "work.paused.has(capability) ? 0 : ",
+    original: "jobs.paused.has(capability) ? 0 : ",
     mutated: "",
   },
   {

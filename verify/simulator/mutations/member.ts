@@ -41,7 +41,7 @@ export const memberMutations: readonly Mutation[] = [
     name: "no-last-check",
     doc: "the last entry of an idle leader never gets its check",
     file: "member/entry-applier.ts",
-    original: "if (!isWake(entry)) this.#leadership.applied();",
+    original: "this.#leadership.applied();",
     mutated: "",
   },
   {

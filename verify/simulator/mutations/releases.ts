@@ -37,7 +37,7 @@ export const releaseMutations: readonly Mutation[] = [
     name: "work-not-in-digest",
     doc: "a member that adds a different job is not noticed while the job waits",
     file: "replicated/outcome-digest.ts",
-    original: "this.#addBytes(WORK_ADDED, payload);",
+    original: "this.#addBytes(JOB_ADDED, payload);",
     mutated: "",
   },
   {
@@ -65,7 +65,7 @@ export const releaseMutations: readonly Mutation[] = [
     name: "divergence-only-reported",
     doc: "a member goes on after a difference",
     file: guard,
-    original: "return divergedError(index, handlers);",
+    original: "return divergedError(index, handlers, index === this.#skippedIndex);",
     mutated: "return undefined;",
   },
   {

@@ -178,10 +178,10 @@ export const serverMutations: readonly Mutation[] = [
   },
   {
     name: "refused-counts-against-all",
-    doc: "the refused requests of one client reduce the share of the others",
+    doc: "the refused requests of one client reduce the quota of the others",
     file: "server/client-accounts.ts",
     original: "    const excess = exceeded(own,",
-    mutated: "    this.#takeTotal(share, charge);\n    const excess = exceeded(own,",
+    mutated: "    this.#takeTotal(quota, charge);\n    const excess = exceeded(own,",
   },
   {
     name: "standstill-unnoticed",

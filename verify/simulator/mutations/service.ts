@@ -113,7 +113,7 @@ const ofTimers: readonly Mutation[] = [
   },
 ];
 
-const ofWork: readonly Mutation[] = [
+const ofJobs: readonly Mutation[] = [
   {
     name: "old-report-counts",
     doc: "the report of an earlier attempt counts",
@@ -125,8 +125,8 @@ const ofWork: readonly Mutation[] = [
     name: "lost-worker-is-no-attempt",
     doc: "the end of a worker's session is no attempt, so a job kills workers for ever",
     file: attempts,
-    original: "if (hasReported) work.handBack(job, true);",
-    mutated: "if (hasReported || reason) work.handBack(job, true);",
+    original: "if (hasReported) jobs.handBack(job, true);",
+    mutated: "if (hasReported || reason) jobs.handBack(job, true);",
   },
   {
     name: "pauses-do-not-grow",
@@ -288,6 +288,6 @@ const ofGroups: readonly Mutation[] = [
 
 /** Planted bugs in tables, timers, jobs, idempotency keys and watches. */
 export const serviceMutations: readonly Mutation[] = [
-  ...[ofTables, ofTimers, ofWork, ofKeys, ofWatches].flat().map((bug) => ({ ...bug, world: "service" }) as const),
+  ...[ofTables, ofTimers, ofJobs, ofKeys, ofWatches].flat().map((bug) => ({ ...bug, world: "service" }) as const),
   ...ofGroups.map((bug) => ({ ...bug, world: "groups" }) as const),
 ];

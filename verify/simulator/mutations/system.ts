@@ -68,15 +68,15 @@ const bugs: readonly Mutation[] = [
     name: "line-runs-backwards",
     doc: "the last job of an ordered queue becomes its head",
     file: lines,
-    original: "queued.first({ prefix: [line] })",
-    mutated: "queued.first({ prefix: [line], reverse: true })",
+    original: "queued.first({ prefix: [orderingKey] })",
+    mutated: "queued.first({ prefix: [orderingKey], reverse: true })",
   },
   {
     name: "combined-jobs-stay",
     doc: "jobs that were combined also run alone",
     file: lines,
-    original: "for (const part of next.parts) queued.delete(line, part.workId);",
-    mutated: "queued.delete(line, first.workId);",
+    original: "for (const part of next.parts) queued.delete(orderingKey, part.workId);",
+    mutated: "queued.delete(orderingKey, first.workId);",
   },
   {
     name: "part-loses-key",
@@ -96,7 +96,7 @@ const bugs: readonly Mutation[] = [
     name: "reserved-id-used-again",
     doc: "the id of a job in an ordered queue is given out again",
     file: "replicated/staged-changes.ts",
-    original: "else work.reserveIds(change.count);",
+    original: "else jobs.reserveIds(change.count);",
     mutated: "",
   },
   {

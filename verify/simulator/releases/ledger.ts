@@ -1,7 +1,7 @@
 import type { MachineVersions } from "../../../runtime/protocol/replicated/machine-versions.ts";
 import { MIGRATOR, type Migrator } from "../../../runtime/protocol/replicated/migrator.ts";
 import type { ApplyContext, CommandContext, StateMachine } from "../../../runtime/protocol/replicated/state-machine.ts";
-import { noWork } from "../../shared/batched-migrations.ts";
+import { emptyTask } from "../../shared/batched-migrations.ts";
 import { check, Violation } from "../violation.ts";
 import { type Facts, type LedgerState, lostIds } from "./store.ts";
 
@@ -180,7 +180,7 @@ function emptyMigrator({ flaw }: Code): Partial<Migrator> {
     runsCode: () => true,
     needsBuild: () => false,
     build: ({ checks }) => ({
-      work: noWork(checks !== undefined && flaw === "migration" ? ["the migration throws"] : []),
+      task: emptyTask(checks !== undefined && flaw === "migration" ? ["the migration throws"] : []),
       steps: [],
       progress: { doneRows: 0, totalRows: 0 },
       activate() {},

@@ -5,7 +5,7 @@ import type {
   StateEffect,
 } from "../../../runtime/protocol/replicated/replicated-state.ts";
 import type { AttemptEnded } from "../../../runtime/protocol/replicated/state-effect.ts";
-import { askedWorkMax } from "../../../runtime/protocol/shared/negotiation.ts";
+import { askedJobsMax } from "../../../runtime/protocol/shared/negotiation.ts";
 import { check } from "../violation.ts";
 import type { World } from "../world.ts";
 import type { OpenJob } from "./plain-state.ts";
@@ -31,7 +31,7 @@ export class Attempts {
   readonly #world: World;
   readonly #progress = new Map<number, Progress>();
   /** How many jobs each worker takes at once. Gateways have no entry. */
-  readonly #workMax = new Map<string, number>();
+  readonly #jobsMax = new Map<string, number>();
 
   constructor(replicated: ReplicatedState, world: World) {
     this.#replicated = replicated;
@@ -52,8 +52,8 @@ export class Attempts {
     const { proposedAt: atUnixMs, records, decisions } = logged;
     const entry = { atUnixMs, records, effects, ends: decisions?.ends ?? [] };
     for (const record of records) {
-      const workMax = record.type === "CreateSession" ? askedWorkMax(record.capabilities) : undefined;
-      if (workMax !== undefined) this.#workMax.set(record.sessionId, workMax);
+      const jobsMax = record.type === "CreateSession" ? askedJobsMax(record.capabilities) : undefined;
+      if (jobsMax !== undefined) this.#jobsMax.set(record.sessionId, jobsMax);
     }
     for (const effect of effects) {
       if (effect.type === "assigned") this.#assigned(effect, entry);
@@ -66,7 +66,7 @@ export class Attempts {
     for (const sessionId of this.#replicated.sessions.keys()) {
       const { length } = this.#replicated.attemptsOf(sessionId);
       check(
-        length <= (this.#workMax.get(sessionId) ?? length),
+        length <= (this.#jobsMax.get(sessionId) ?? length),
         "worker's limit",
         () => `${sessionId} has ${length} jobs`,
       );
@@ -82,7 +82,7 @@ export class Attempts {
     check(attempt === failures + 1 && entry.atUnixMs >= notBeforeUnixMs, "attempts", () => {
       return `attempt ${attempt} at job ${workId} begins at ${entry.atUnixMs}, after ${failures} failures and a pause until ${notBeforeUnixMs}`;
     });
-    const isTaken = !this.#workMax.has(sessionId);
+    const isTaken = !this.#jobsMax.has(sessionId);
     progress.running = { sessionId, isTaken, endsAtUnixMs: entry.atUnixMs + job.timeoutMs };
   }
 

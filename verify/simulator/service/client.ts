@@ -6,7 +6,7 @@ import type {
   ClientEffect,
   ClientEvent,
   ClientSessionOptions,
-  WorkEnded,
+  JobEnded,
 } from "../../../runtime/protocol/client/client-events.ts";
 import { ClientSession } from "../../../runtime/protocol/client/client-session.ts";
 import { GatewayJobs } from "../../../runtime/protocol/client/gateway-jobs.ts";
@@ -51,12 +51,12 @@ export class ServiceClient extends SessionProcess {
   readonly watchers: Map<number, Watcher> = new Map();
   readonly #open = new Map<Call, OpenCall>();
   readonly #running = new Set<WorkRequest>();
-  readonly #ends = new WeakMap<WorkRequest, { readonly atMs: number; readonly event: WorkEnded }>();
+  readonly #ends = new WeakMap<WorkRequest, { readonly atMs: number; readonly event: JobEnded }>();
   /** The attempts that a gateway has passed on. */
   readonly #taken = new Set<string>();
   readonly #renews: boolean;
   #group: GroupChecks | undefined;
-  #workMax: number | undefined;
+  #jobsMax: number | undefined;
   /** The session that the next process continues. */
   #saved: ClientSessionOptions["resumed"];
 
@@ -110,7 +110,7 @@ export class ServiceClient extends SessionProcess {
 
   #boot(): void {
     const { profile, random } = this.world;
-    if (this.#saved === undefined) this.#workMax = this.role === "worker" ? random.oneOf(1, 2, 8) : undefined;
+    if (this.#saved === undefined) this.#jobsMax = this.role === "worker" ? random.oneOf(1, 2, 8) : undefined;
     for (const all of [this.watchers, this.#open, this.#running, this.#taken]) all.clear();
     const consistentWatches = this.world.groupsWatches === true && this.role !== "gateway";
     this.#group = consistentWatches ? new GroupChecks(this.world, this.name, this.watchers) : undefined;
@@ -131,9 +131,9 @@ export class ServiceClient extends SessionProcess {
       resumed: this.#saved,
       savesSession: this.role === "worker" && this.world.workersSaveSessions === true,
       asksForLeader: true,
-      workMax: this.#workMax,
+      jobsMax: this.#jobsMax,
       takesNotices: this.role === "gateway",
-      gatewayWork: this.role === "gateway" ? (start) => new GatewayJobs(start) : undefined,
+      gatewayJobs: this.role === "gateway" ? (start) => new GatewayJobs(start) : undefined,
     });
     this.after(random.around(20), () => {
       this.step({ type: "connect" });
@@ -235,12 +235,12 @@ export class ServiceClient extends SessionProcess {
       return;
     }
     const isRepeated = [...this.#running].some((other) => other.workId === workId);
-    check(!isRepeated && this.#running.size < (this.#workMax ?? 0), "worker's limit", () => {
+    check(!isRepeated && this.#running.size < (this.#jobsMax ?? 0), "worker's limit", () => {
       return `${this.name} starts job ${workId} beside ${[...this.#running].map((other) => other.workId)}`;
     });
     this.#running.add(request);
     if (ends)
-      this.#ends.set(request, { atMs: this.world.nowMs + durationMs, event: { type: "workEnded", request, outcome } });
+      this.#ends.set(request, { atMs: this.world.nowMs + durationMs, event: { type: "jobEnded", request, outcome } });
     this.world.started?.(workId, workKey);
     this.after(durationMs, () => {
       if (behaviour === "Kills" && this.#running.has(request)) this.world.kill(this);

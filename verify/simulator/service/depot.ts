@@ -24,7 +24,7 @@ export function stateOf({ digest }: SimulatedApplication, replicated: Replicated
   const attempts = [...replicated.sessions.keys()].map((sessionId) =>
     replicated.attemptsOf(sessionId).map(({ workId, attempt, endsAtUnixMs }) => [workId, attempt, endsAtUnixMs]),
   );
-  const jobs = [[...work].sort(), workFailed, attempts, [...replicated.work.rates.snapshot()]];
+  const jobs = [[...work].sort(), workFailed, attempts, [...replicated.jobs.rates.snapshot()]];
   return JSON.stringify([digest, timers, keys, jobs, replicated.nextDeadlineUnixMs]);
 }
 

@@ -63,7 +63,7 @@ export class ServiceOracle implements SessionOracle {
 
   constructor(world: World) {
     this.#world = world;
-    this.depot = new Depot(recording(this.#calls, () => this.replicated.work.lastWorkId));
+    this.depot = new Depot(recording(this.#calls, () => this.replicated.jobs.lastWorkId));
     this.replicated = new ReplicatedState(this.depot.machine);
     this.#attempts = new Attempts(this.replicated, world);
   }
@@ -124,7 +124,7 @@ export class ServiceOracle implements SessionOracle {
 
   /** An entry that begins an epoch or a format may skip ids before its first call. */
   #skipWorkIds(): void {
-    const lastWorkId = this.#calls[0]?.lastWorkId ?? this.replicated.work.lastWorkId;
+    const lastWorkId = this.#calls[0]?.lastWorkId ?? this.replicated.jobs.lastWorkId;
     check(lastWorkId >= this.#state.lastWorkId, "unique ids", () => `the ids of jobs go back to ${lastWorkId}`);
     this.#state.lastWorkId = lastWorkId;
   }

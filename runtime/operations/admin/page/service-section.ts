@@ -1,4 +1,4 @@
-import type { AdminStatus, FailureRow, ServiceAnswer, WorkRow } from "../answers.ts";
+import type { AdminStatus, FailureRow, JobTypeRow, ServiceAnswer } from "../answers.ts";
 import { element, showChanged } from "./element.ts";
 import { formatDuration, formatNumber, formatTime, formatValue } from "./format.ts";
 import { OperatorPart } from "./operator-part.ts";
@@ -9,7 +9,7 @@ import { OperatorPart } from "./operator-part.ts";
  */
 export class ServiceSection {
   readonly #facts: HTMLElement = element("dl", { class: "facts" });
-  readonly #work: HTMLElement = element("div");
+  readonly #jobs: HTMLElement = element("div");
   readonly #failures: HTMLElement = element("div");
   readonly #tables: HTMLElement = element("div");
   readonly #handlers = element("div", { class: "scroll", role: "group", "aria-label": "Calls", tabindex: 0 });
@@ -18,7 +18,7 @@ export class ServiceSection {
     { class: "service-details" },
     this.#tables,
     this.#handlers,
-    this.#work,
+    this.#jobs,
     this.#failures,
   );
   #operator: OperatorPart | undefined;
@@ -34,7 +34,7 @@ export class ServiceSection {
     showChanged(this.#facts, facts, () =>
       facts.map(([name, text]) => element("div", {}, element("dt", {}, name), element("dd", {}, text))),
     );
-    showChanged(this.#work, [work, workKinds], () => workTable(work, workKinds));
+    showChanged(this.#jobs, [work, workKinds], () => jobTable(work, workKinds));
     showChanged(this.#failures, failedAttempts, () => failureList(failedAttempts));
     const { tableSizes, systemTables, handlers } = service;
     showChanged(this.#tables, [tableSizes, systemTables, member.stateOnDisk], () => tableList(service, member));
@@ -119,12 +119,12 @@ function handlerTable({ handlers = [], otherHandlers = [] }: ServiceAnswer): rea
   return figureTable("handlers", "Handler calls in this process, including its replay of the log", heads, rows);
 }
 
-function workTable(work: readonly WorkRow[], kinds: number): readonly HTMLElement[] {
-  const rows = work.map(({ capability, delayed, waiting, running }) => [
+function jobTable(jobs: readonly JobTypeRow[], kinds: number): readonly HTMLElement[] {
+  const rows = jobs.map(({ capability, delayed, waiting, running }) => [
     capability,
     ...[delayed, waiting, running].map(formatNumber),
   ]);
-  const part = kinds > work.length ? `: the largest ${work.length} of ${formatNumber(kinds)} job types` : "";
+  const part = kinds > jobs.length ? `: the largest ${jobs.length} of ${formatNumber(kinds)} job types` : "";
   return figureTable("work", `Jobs by type${part}`, ["Job type", "Delayed", "Waiting", "Running"], rows);
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CallPosition } from "../../../../generated/log/messages.ts";
 import { verdictOn } from "../../../protocol/member/stuck-calls.ts";
-import { formatLine, type StuckReport, stuckLine } from "../../../shared/telemetry/log-lines.ts";
+import { formatLine, type StuckEvent, stuckLine } from "../../../shared/telemetry/log-lines.ts";
 import { CallMarks } from "../../../storage/engine/call-marks.ts";
 import { callName } from "../call-names.ts";
 import type { SharedCall, WatchedCall } from "../shared-call.ts";
@@ -151,20 +151,20 @@ export class CallWatch {
     return this.#gauge.uncounted(within(ANSWER_TIMEOUT_MS, findHandlerLine(main, data.ownFolder)));
   }
 
-  #log(report: StuckReport): void {
+  #log(event: StuckEvent): void {
     const { lineFormat, memberId } = this.#member.facts;
-    const { handler, index, at, advice } = report;
-    this.#found({ report });
+    const { handler, index, at, advice } = event;
+    this.#found({ report: event });
     if (lineFormat === undefined) {
       warnAtOnce(`${handler} does not end${index ? ` in entry ${index}` : ""}${at ? `, at ${at}` : ""}. ${advice}`);
       return;
     }
-    const fields = { member: memberId, event: report.type, ...stuckLine.fields(report) };
-    writeAtOnce(1, formatLine(lineFormat, "error", fields, stuckLine.message(report)));
+    const fields = { member: memberId, event: event.type, ...stuckLine.fields(event) };
+    writeAtOnce(1, formatLine(lineFormat, "error", fields, stuckLine.message(event)));
   }
 
   /** `fate` says what happens to the call or the process. */
-  #report(at: string | undefined, fate: string): StuckReport {
+  #report(at: string | undefined, fate: string): StuckEvent {
     const position = this.#position;
     // The operator needs no setting for a call that its mark makes the next start skip. A new setting must repeat the
     // calls of the present one.

@@ -32,21 +32,21 @@ export class WaitingQueues {
 
   add(job: Job): void {
     const name = isolationOf(job);
-    const line = this.#queues.get(name) ?? new Deadlines();
-    this.#queues.set(name, line);
-    line.set(job.workId, job.workId);
+    const queue = this.#queues.get(name) ?? new Deadlines();
+    this.#queues.set(name, queue);
+    queue.set(job.workId, job.workId);
     this.#jobs.set(job.workId, job);
   }
 
   delete({ workId }: Job): void {
-    if (this.#jobs.delete(workId)) for (const line of this.#queues.values()) line.delete(workId);
+    if (this.#jobs.delete(workId)) for (const queue of this.#queues.values()) queue.delete(workId);
   }
 
   /** The oldest job that is not in one of the queues `except`. */
   oldest(except?: readonly IsolationLevel[]): Job | undefined {
     let oldest = Number.POSITIVE_INFINITY;
-    for (const [name, line] of this.#queues)
-      if (!except?.includes(name)) oldest = Math.min(oldest, line.first ?? oldest);
+    for (const [name, queue] of this.#queues)
+      if (!except?.includes(name)) oldest = Math.min(oldest, queue.first ?? oldest);
     return this.#jobs.get(oldest);
   }
 }

@@ -1,7 +1,7 @@
 import type { SnapshotRecord, WorkStage } from "../../../../generated/log/messages.ts";
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
 import { PassingMap, PassingSet } from "../../collections/passing-map.ts";
-import { askedWorkMax } from "../../shared/negotiation.ts";
+import { askedJobsMax } from "../../shared/negotiation.ts";
 import { copyOfPayload } from "../application-bytes.ts";
 import type { CurrentEntry } from "../current-entry.ts";
 import { hasLeaderScheduling } from "../format-features.ts";
@@ -156,7 +156,7 @@ export class JobQueue {
     const load = this.routes.loadOf(sessionId);
     const given = this.#given.get(sessionId);
     if (load === undefined && given === undefined) return [];
-    const isPushed = askedWorkMax(this.#parts.sessions.get(sessionId)?.capabilities ?? {}) !== undefined;
+    const isPushed = askedJobsMax(this.#parts.sessions.get(sessionId)?.capabilities ?? {}) !== undefined;
     const all = [...(load?.taken ?? []), ...(load?.held ?? []), ...(given ?? [])];
     const jobs = all.filter(({ stage }) => isPushed || stage === "Taken");
     return jobs.sort(byId).flatMap(({ workId }) => this.attempt(workId) ?? []);

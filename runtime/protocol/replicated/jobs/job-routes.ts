@@ -246,9 +246,9 @@ export class JobRoutes {
   }
 
   #assignJob(route: Route, job: Job): boolean {
-    const line = isolationOf(job);
+    const isolation = isolationOf(job);
     for (const worker of route.turns) {
-      if (!worker.accepts(line) || !this.#give(job, worker)) continue;
+      if (!worker.accepts(isolation) || !this.#give(job, worker)) continue;
       route.waiting.delete(job);
       route.turns.remove(worker);
       if (worker.way !== "pulled") {

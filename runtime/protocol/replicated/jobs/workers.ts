@@ -1,5 +1,5 @@
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
-import { askedWorkMax, reservedPrefix } from "../../shared/negotiation.ts";
+import { askedJobsMax, reservedPrefix } from "../../shared/negotiation.ts";
 import type { SessionInfo } from "../state-machine.ts";
 import type { Job } from "./job.ts";
 import { type IsolationLevel, isolationOf } from "./job-isolation.ts";
@@ -33,7 +33,7 @@ export class Workload {
 
   constructor({ sessionId, capabilities }: SessionInfo) {
     this.sessionId = sessionId;
-    this.heldMax = askedWorkMax(capabilities);
+    this.heldMax = askedJobsMax(capabilities);
     this.way = this.heldMax === undefined ? "request" : "pushed";
   }
 }
@@ -59,10 +59,10 @@ export class SessionWorker extends Turn {
   /** Number of jobs of this type that the session holds. */
   heldCount = 0;
 
-  accepts(line: IsolationLevel): boolean {
-    if (line === "uncounted" || line === "counted") return true;
+  accepts(isolation: IsolationLevel): boolean {
+    if (isolation === "uncounted" || isolation === "counted") return true;
     const [suspect] = this.load.suspects;
-    return suspect === undefined || (line === "suspect" && isolationOf(suspect) === "suspect");
+    return suspect === undefined || (isolation === "suspect" && isolationOf(suspect) === "suspect");
   }
 }
 
@@ -73,8 +73,8 @@ export class GatewayWorker extends Turn {
   wanted = 0;
 
   /** Only a timeout could get a job back from a gateway, so a gateway takes only jobs that have a timeout. */
-  accepts(line: IsolationLevel): boolean {
-    return line !== "uncounted";
+  accepts(isolation: IsolationLevel): boolean {
+    return isolation !== "uncounted";
   }
 }
 

@@ -105,7 +105,7 @@ export class Dispatcher {
   start(now: number): void {
     const { replicated, sessionOf } = this.#parts;
     this.#isDeciding = true;
-    for (const job of replicated.work.jobs()) {
+    for (const job of replicated.jobs.jobs()) {
       // A job without a policy has no counted attempts, and the replicated state assigns it.
       if (job.policy === undefined) continue;
       if (isRunning(job)) this.#inherit(job, now);
@@ -137,10 +137,10 @@ export class Dispatcher {
   }
 
   applied(effects: readonly StateEffect[], now: number): void {
-    const { work, decisions, service } = this.#parts.replicated;
+    const { jobs, decisions, service } = this.#parts.replicated;
     this.#failingSince = undefined;
     this.#scheduler.followPauses();
-    for (const [workId, capability] of work.moved) this.#follow(workId, capability, now);
+    for (const [workId, capability] of jobs.moved) this.#follow(workId, capability, now);
     for (const effect of effects) {
       if (effect.type === "extended") this.#extended(effect.attempt, now);
       // A full outbox has space again, or a session that gets no jobs has survived its expiry.
@@ -151,7 +151,7 @@ export class Dispatcher {
     if (service.version === this.#version) return;
     this.#version = service.version;
     // A worker whose result the former version could not read may take its job again, so the jobs are grouped anew.
-    for (const job of work.jobs()) if (job.policy !== undefined) this.#scheduler.follow(job.workId, job.capability);
+    for (const job of jobs.jobs()) if (job.policy !== undefined) this.#scheduler.follow(job.workId, job.capability);
   }
 
   /** `record` is `undefined` for the entry as a whole, whose decisions have failed with it. */
@@ -305,7 +305,7 @@ export class Dispatcher {
     const { replicated, limits } = this.#parts;
     const { jobs = [], slotGroups = [] } = this.#underWay ?? {};
     this.#underWay = undefined;
-    const left = jobs.filter((job) => job.stage === "Waiting" && replicated.work.get(job.workId) === job);
+    const left = jobs.filter((job) => job.stage === "Waiting" && replicated.jobs.get(job.workId) === job);
     for (const { workId, capability } of left) this.#scheduler.follow(workId, capability);
     if (left.length === 0) return;
     for (const slotGroup of slotGroups) this.#scheduler.wake(slotGroup);
@@ -338,7 +338,7 @@ export class Dispatcher {
 
   /** Updates the leases and the scheduler for a job that has changed stage. Its previous attempt, if any, is over. */
   #follow(workId: WorkId, capability: string, now: number): void {
-    const job = this.#parts.replicated.work.get(workId);
+    const job = this.#parts.replicated.jobs.get(workId);
     const lease = this.#leases.get(workId);
     if (lease !== undefined) this.#attemptOver(lease, job === undefined, now);
     this.#scheduler.follow(workId, capability);

@@ -45,14 +45,14 @@ export class JobDelivery {
   }
 
   /** Returns false if the session has no connection that takes jobs. */
-  add(session: LiveSession, work: JobToSend, now: number): boolean {
+  add(session: LiveSession, job: JobToSend, now: number): boolean {
     const { sessionId, connection } = session;
     if (connection === undefined || !hasServices(connection.version)) return false;
-    const line = this.#queues.get(sessionId) ?? { session, waiting: new Fifo(), pauseMs: 0, stepBytes: 0 };
-    this.#queues.set(sessionId, line);
-    line.waiting.push({ work, logIndex: this.#parts.replicated.appliedIndex });
+    const queue = this.#queues.get(sessionId) ?? { session, waiting: new Fifo(), pauseMs: 0, stepBytes: 0 };
+    this.#queues.set(sessionId, queue);
+    queue.waiting.push({ job, logIndex: this.#parts.replicated.appliedIndex });
     // If other jobs wait, the queue is paused, and its deadline sends them all in order.
-    if (line.waiting.size === 1) this.#send(line, now);
+    if (queue.waiting.size === 1) this.#send(queue, now);
     return true;
   }
 
@@ -70,45 +70,45 @@ export class JobDelivery {
 
   deadline(now: number): void {
     for (let id = this.paused.takeDue(now); id !== undefined; id = this.paused.takeDue(now)) {
-      const line = this.#queues.get(id);
-      if (line !== undefined) this.#send(line, now);
+      const queue = this.#queues.get(id);
+      if (queue !== undefined) this.#send(queue, now);
     }
   }
 
   /** Notes that the effects of a step go to the transport. */
   stepEnded(): void {
     if (this.#used.size === 0) return;
-    for (const line of this.#used) line.stepBytes = 0;
+    for (const queue of this.#used) queue.stepBytes = 0;
     this.#used.clear();
   }
 
-  #send(line: SendQueue, now: number): void {
+  #send(queue: SendQueue, now: number): void {
     const { replicated, output, limits, isSending } = this.#parts;
-    const { session, waiting } = line;
+    const { session, waiting } = queue;
     const { connection } = session;
     if (connection === undefined) return;
     for (let first = waiting.first; first !== undefined; waiting.shift(), first = waiting.first) {
-      if (line.stepBytes >= limits.serverRequestBytesInFlightMax || isSending(connection.connectionId)) {
-        line.pauseMs = nextPauseMs(line.pauseMs, limits);
-        this.paused.set(session.sessionId, now + line.pauseMs);
+      if (queue.stepBytes >= limits.serverRequestBytesInFlightMax || isSending(connection.connectionId)) {
+        queue.pauseMs = nextPauseMs(queue.pauseMs, limits);
+        this.paused.set(session.sessionId, now + queue.pauseMs);
         return;
       }
-      line.pauseMs = 0;
-      const content = first.work(now);
+      queue.pauseMs = 0;
+      const content = first.job(now);
       if (content === undefined) continue;
       const { logIndex } = first;
       const { workId, attempt, capability, payload, timeout } = content;
-      const { keyPrefixes } = replicated.work;
+      const { keyPrefixes } = replicated.jobs;
       const getsKeys = hasJobKeys(connection.version);
       // An older worker derives each key from the last notice, and must get the same key as a newer one.
       const storeId = (getsKeys ? undefined : keyPrefixes.prefixOf(workId)) ?? replicated.service.identity?.storeId;
-      if (storeId !== undefined && storeId !== line.storeId) {
-        line.storeId = storeId;
+      if (storeId !== undefined && storeId !== queue.storeId) {
+        queue.storeId = storeId;
         output.send(connection, { ...STORE_NOTICE, capability: storeNotice(storeId), logIndex });
       }
       const { key, parts } = getsKeys ? keyPrefixes.keysOf(workId, content) : content;
-      line.stepBytes += payload.length + keyBytes({ key, parts });
-      this.#used.add(line);
+      queue.stepBytes += payload.length + keyBytes({ key, parts });
+      this.#used.add(queue);
       const type = "WorkRequest";
       output.send(connection, { type, workId, attempt, capability, logIndex, payload, timeout, key, parts });
     }
@@ -145,7 +145,7 @@ interface SendQueue {
    * Each request carries the index of the entry after which it was queued, so a client can tell a duplicate from a new
    * attempt.
    */
-  readonly waiting: Fifo<{ readonly work: JobToSend; readonly logIndex: number }>;
+  readonly waiting: Fifo<{ readonly job: JobToSend; readonly logIndex: number }>;
   pauseMs: number;
   /** Bytes of the jobs of the present step. The transport does not know of them yet. */
   stepBytes: number;

@@ -3,7 +3,7 @@ import type { Job } from "../../replicated/jobs/job.ts";
 import type { ReplicatedState } from "../../replicated/replicated-state.ts";
 import type { StateMachine } from "../../replicated/state-machine.ts";
 import { capabilityOf, type NamedFlow } from "../../shared/job-names.ts";
-import { askedWorkVersions } from "../../shared/negotiation.ts";
+import { askedJobVersions } from "../../shared/negotiation.ts";
 import { unknownFieldIn, wrongVersionIn } from "../../shared/old-protocols/error-texts.ts";
 import type { PollVersions } from "../../shared/poll-notices.ts";
 import { lacksFieldOf, type RemovedFields } from "../../shared/removed-fields.ts";
@@ -273,7 +273,7 @@ export class JobTranscoder {
   #namedBy(sessionId: SessionId): readonly number[] | undefined {
     const session = this.#replicated.sessions.get(sessionId);
     if (session === undefined) return undefined;
-    if (!this.#named.has(session)) this.#named.set(session, askedWorkVersions(session.capabilities));
+    if (!this.#named.has(session)) this.#named.set(session, askedJobVersions(session.capabilities));
     return this.#named.get(session);
   }
 

@@ -121,7 +121,7 @@ export class Scheduler {
 
   /** Updates the queue to match a job of the replicated state, which may have ended. */
   follow(workId: WorkId, capability: string): void {
-    const job = this.#parts.replicated.work.get(workId);
+    const job = this.#parts.replicated.jobs.get(workId);
     const type = job?.stage === "Waiting" ? this.#typeOf(capability) : this.#types.get(capability);
     if (type === undefined) return;
     type.waiting.delete(workId);
@@ -132,7 +132,7 @@ export class Scheduler {
 
   /** Looks at all job types again if an operator has paused or resumed one. */
   followPauses(): void {
-    const { paused } = this.#parts.replicated.work;
+    const { paused } = this.#parts.replicated.jobs;
     if (paused === this.#paused) return;
     this.#paused = paused;
     for (const type of this.#types.values()) this.#markReady(type);
@@ -268,11 +268,11 @@ export class Scheduler {
 
   /** Whether a job of this type waits, and neither a pause nor its limits prevent another attempt. */
   #mayBegin(type: JobType, now: number): boolean {
-    if (type.waiting.size === 0 || this.#parts.replicated.work.paused.has(type.name)) return false;
+    if (type.waiting.size === 0 || this.#parts.replicated.jobs.paused.has(type.name)) return false;
     if (this.#parts.replicated.withholds(type.name)) return false;
     if (type.limits === undefined) return true;
     const { replicated, entryUnixMs } = this.#parts;
-    const { counts, rates } = replicated.work;
+    const { counts, rates } = replicated.jobs;
     const { capability, concurrency = Number.POSITIVE_INFINITY, perSecond } = type.limits;
     const runningAfterEntry = (counts.get(capability)?.running ?? 0) - type.freed + type.chosen.length;
     if (runningAfterEntry >= concurrency) return false;

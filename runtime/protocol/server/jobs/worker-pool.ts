@@ -1,6 +1,6 @@
 import type { SessionId } from "../../../../generated/protocol/messages.ts";
 import type { Worker } from "../../replicated/jobs/workers.ts";
-import { askedWorkMax, reservedPrefix } from "../../shared/negotiation.ts";
+import { askedJobsMax, reservedPrefix } from "../../shared/negotiation.ts";
 import type { LiveSession } from "../live-session.ts";
 import type { JobParts } from "./job-parts.ts";
 import type { Scheduler } from "./scheduler.ts";
@@ -36,8 +36,8 @@ export class WorkerPool {
   ownSlots(session: LiveSession, capability: string): WorkerSlots {
     const known = this.#sessions.get(session.sessionId)?.own.get(capability);
     if (known !== undefined) return known;
-    const { capabilities, workMax } = this.#offerOf(session);
-    if (workMax !== undefined) return this.#add(session, "pushed", workMax, capabilities);
+    const { capabilities, jobsMax } = this.#offerOf(session);
+    if (jobsMax !== undefined) return this.#add(session, "pushed", jobsMax, capabilities);
     return this.#add(session, "request", this.#parts.replicated.limits.active.workHeldMax, [capability]);
   }
 
@@ -50,9 +50,9 @@ export class WorkerPool {
 
   /** Gives a session that has a connection the slots for its capabilities. */
   connected(session: LiveSession, now: number): void {
-    const { capabilities, workMax } = this.#offerOf(session);
+    const { capabilities, jobsMax } = this.#offerOf(session);
     for (const capability of capabilities) {
-      if (workMax === undefined && !this.#scheduler.hasType(capability)) continue;
+      if (jobsMax === undefined && !this.#scheduler.hasType(capability)) continue;
       this.ownSlots(session, capability);
       this.#scheduler.expectJobs(capability, now);
     }
@@ -62,7 +62,7 @@ export class WorkerPool {
   /** Gives slots to the connected sessions that have this capability. */
   typeAdded(capability: string): void {
     const { replicated, sessionOf } = this.#parts;
-    for (const sessionId of replicated.work.routes.sessionsWith(capability)) {
+    for (const sessionId of replicated.jobs.routes.sessionsWith(capability)) {
       const session = sessionOf(sessionId);
       if (session?.connection !== undefined) this.ownSlots(session, capability);
     }
@@ -98,11 +98,11 @@ export class WorkerPool {
 
   #offerOf({ sessionId }: LiveSession): {
     readonly capabilities: readonly string[];
-    readonly workMax: number | undefined;
+    readonly jobsMax: number | undefined;
   } {
     const { capabilities = {} } = this.#parts.replicated.sessions.get(sessionId) ?? {};
     const own = Object.keys(capabilities).filter((name) => !name.startsWith(reservedPrefix));
-    return { capabilities: own, workMax: askedWorkMax(capabilities) };
+    return { capabilities: own, jobsMax: askedJobsMax(capabilities) };
   }
 
   #add(session: LiveSession, way: Worker["way"], limit: number, capabilities: readonly string[]): WorkerSlots {

@@ -1,5 +1,5 @@
 import type { Capabilities } from "../../../../generated/protocol/messages.ts";
-import { isBug } from "../../../protocol/replicated/state-machine-report.ts";
+import { isBug } from "../../../protocol/replicated/state-machine-event.ts";
 import { readDecision } from "../../../protocol/server/authorization.ts";
 import { accountKey } from "../../../protocol/server/client-accounts.ts";
 import { limits as endpointLimits } from "../../../protocol/server/limits.ts";
@@ -97,8 +97,13 @@ export class Callers {
     throw new Problem(403, "ERR_FORBIDDEN", problem);
   }
 
-  /** `work`: the job type that the request takes or finishes, if any. `earlier`: the result of an earlier call. */
-  async admit(visitor: Visitor, work: string | undefined, request: ObservedRequest, earlier?: Caller): Promise<Caller> {
+  /** `jobType`: the job type that the request takes or finishes, if any. `earlier`: the result of an earlier call. */
+  async admit(
+    visitor: Visitor,
+    jobType: string | undefined,
+    request: ObservedRequest,
+    earlier?: Caller,
+  ): Promise<Caller> {
     // The count is read before any wait, so that a review during this admission makes the caller outdated.
     const { reviewCount } = this.#route.accessReviews;
     const isForOneUse = earlier?.user?.recheck === false;
@@ -106,14 +111,15 @@ export class Callers {
     const user = finding instanceof Promise ? await finding : finding;
     if (earlier !== undefined && user?.name !== earlier.user?.name) throw invalidToken();
     request.user = user?.name;
-    let { identified, denial } = this.#judged(identityOf(visitor, user?.name), user?.claims, work);
+    let { identified, denial } = this.#judged(identityOf(visitor, user?.name), user?.claims, jobType);
     // This member may lag behind the entry that has granted the access, so it catches up before it refuses.
     if (denial !== undefined && this.#dependsOnState(denial) && (await this.#catchUp.hasAdvanced()))
-      ({ identified, denial } = this.#judged(identified.client, identified.proven, work));
+      ({ identified, denial } = this.#judged(identified.client, identified.proven, jobType));
     if (denial !== undefined) throw this.#problemOf(denial);
     if (isOtherTenant(earlier?.tenant, identified.tenant)) throw invalidToken();
     const rates =
-      this.#route.authorize && (await this.#authorize(identified.client, work === undefined ? {} : { [work]: "1" }));
+      this.#route.authorize &&
+      (await this.#authorize(identified.client, jobType === undefined ? {} : { [jobType]: "1" }));
     // The token may have expired during the waits above.
     if (hasEnded(user)) throw invalidToken();
     const { client, proven, caller, version, account, tenant } = identified;
@@ -128,18 +134,18 @@ export class Callers {
   }
 
   /** Ends a watch or a poll with a `Problem` when its caller loses access, or its token expires. */
-  keep(visitor: Visitor, caller: Caller, work: string | undefined, lifetime: RequestLifetime): void {
+  keep(visitor: Visitor, caller: Caller, jobType: string | undefined, lifetime: RequestLifetime): void {
     if (lifetime.isOver) return;
     const { accessReviews, authorize } = this.#route;
     const end = (ending: Ending) => {
       const denial = ending.type === "outdated" ? ending.failure : ending.type === "forbidden" ? ending : undefined;
-      if (denial !== undefined) lifetime.end(this.#confirmed(denial, caller, work));
+      if (denial !== undefined) lifetime.end(this.#confirmed(denial, caller, jobType));
       else if (ending.type === "outdated" && ending.isOfVersion) lifetime.end(versionChanged());
       else lifetime.end(invalidToken());
     };
     // A hook that cannot decide at present does not end the request.
     const objection = () =>
-      this.#authorize(caller.client, work === undefined ? {} : { [work]: "1" }).then(
+      this.#authorize(caller.client, jobType === undefined ? {} : { [jobType]: "1" }).then(
         () => undefined,
         (problem: Problem) => (problem.status === 403 ? problem.message : undefined),
       );
@@ -147,7 +153,7 @@ export class Callers {
       identified: caller,
       proof: caller.user && proofOf(visitor, caller.user, this.#options),
       objection: authorize && objection,
-      work: work === undefined ? [] : [work],
+      jobTypes: jobType === undefined ? [] : [jobType],
       end,
     };
     const until = caller.user?.until;
@@ -162,11 +168,11 @@ export class Callers {
   #judged(
     client: ClientIdentity,
     proven: unknown,
-    work: string | undefined,
+    jobType: string | undefined,
   ): { identified: IdentifiedClient; denial: Denial | undefined } {
     const { gate } = this.#route;
     const identified = (this.#derived ?? gate).enter(client, proven);
-    return { identified, denial: gate.refusal(identified, work === undefined ? [] : [work], this.#workers) };
+    return { identified, denial: gate.refusal(identified, jobType === undefined ? [] : [jobType], this.#workers) };
   }
 
   /** Whether a caller would give up because of rows or a version that may be stale on this member. */
@@ -176,10 +182,10 @@ export class Callers {
   }
 
   /** The problem for a watch or poll that a log entry has ended. Later entries may have undone the cause. */
-  async #confirmed(denial: Denial, { client, proven }: Caller, work: string | undefined): Promise<Problem> {
+  async #confirmed(denial: Denial, { client, proven }: Caller, jobType: string | undefined): Promise<Problem> {
     try {
       const hasAdvanced = this.#dependsOnState(denial) && (await this.#catchUp.hasAdvanced());
-      if (!hasAdvanced || this.#judged(client, proven, work).denial !== undefined) return this.#problemOf(denial);
+      if (!hasAdvanced || this.#judged(client, proven, jobType).denial !== undefined) return this.#problemOf(denial);
       return noLeader("this member was behind the leader; try again");
     } catch (error) {
       return problemOf(error);

@@ -22,7 +22,7 @@ export interface BatchParts {
   readonly allowances: Allowances;
   readonly observer: RequestObserver;
   readonly commands: Commands;
-  readonly work: WorkerRoutes;
+  readonly workerRoutes: WorkerRoutes;
   problemOf(error: unknown): Problem;
 }
 
@@ -85,7 +85,7 @@ export class Batches {
 
   begin(flow: FlowDefinition, batch: Batch): Promise<Reply> {
     const { reservation, workIds } = beginningOf(batch.body);
-    const begin = this.#parts.work.beginningIn(capabilityOf(flow), reservation);
+    const begin = this.#parts.workerRoutes.beginningIn(capabilityOf(flow), reservation);
     const route = `/work/${flow.ask}`;
     return this.#answer(batch, workIds, (json) => ({ route, answer: () => begin(workIdOf(json)) }));
   }
@@ -94,7 +94,7 @@ export class Batches {
     const [done, failed] = [`/work/${flow.ask}/{workId}/{attempt}/done`, `/work/${flow.ask}/{workId}/{attempt}/failed`];
     return this.#answer(batch, itemsOf(batch.body, "reports"), (json) => {
       const { attempt, report } = reportItemOf(json);
-      const answer = (caller: Caller) => this.#parts.work.report(flow, attempt, report, caller, batch.messages);
+      const answer = (caller: Caller) => this.#parts.workerRoutes.report(flow, attempt, report, caller, batch.messages);
       return { route: "result" in report ? done : failed, answer };
     });
   }

@@ -9,7 +9,7 @@ import { noLeader, stopping } from "../problem.ts";
 
 /** Callbacks for the parts that hold state in the cluster through this link. */
 export interface LinkHandlers {
-  work(job: TakenJob): void;
+  jobArrived(job: TakenJob): void;
   /** The link has a new connection, perhaps with a new session. */
   connected(): void;
 }
@@ -91,7 +91,11 @@ export class ClusterLink {
       this.#timer ??= setInterval(() => this.#noteLink(), NOTE_EVERY_MS).unref();
       const options = { ...SESSION, members: this.#route.members(), transport: this.#route.transport, signal };
       try {
-        const gateway = await connectGateway(options, (job) => this.#handlers.work(job), this.#route.isAttemptOver);
+        const gateway = await connectGateway(
+          options,
+          (job) => this.#handlers.jobArrived(job),
+          this.#route.isAttemptOver,
+        );
         this.#gateway = gateway;
         void this.#follow(gateway);
         return gateway;

@@ -86,7 +86,7 @@ export class JobPolls {
         resolve(jobs);
       };
       const endUnlessJobComes = (): void => {
-        if (this.#link.connected?.awaitsWork(this.#capability) && extraCount++ < EXTRA_WAITS_MAX)
+        if (this.#link.connected?.awaitsJobs(this.#capability) && extraCount++ < EXTRA_WAITS_MAX)
           timer = setTimeout(endUnlessJobComes, ARRIVAL_MS);
         else end();
       };

@@ -44,7 +44,7 @@ export class WaitingReports {
     if (this.#route.isAttemptOver({ ...attempt, logIndex: 0 })) return;
     this.#extended.add(workId);
     const gateway = await this.#link.gateway();
-    await gateway.extendWork(attempt, EXTENSION_MS, { timeoutMs: this.#link.timeoutMs });
+    await gateway.extendJob(attempt, EXTENSION_MS, { timeoutMs: this.#link.timeoutMs });
   }
 
   async #attemptsIn(incoming: Incoming): Promise<Attempt[]> {

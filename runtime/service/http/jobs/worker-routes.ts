@@ -20,7 +20,7 @@ import type { Incoming, Reply } from "../exchange.ts";
 import { limits } from "../limits.ts";
 import type { Messages } from "../messages/messages.ts";
 import { invalidToken, noLeader, Problem } from "../problem.ts";
-import { type Format, workVersionsOf } from "../requests/headers.ts";
+import { type Format, jobVersionsOf } from "../requests/headers.ts";
 import type { RequestLifetime } from "../requests/request-lifetime.ts";
 import type { Attempt } from "../requests/routes.ts";
 import {
@@ -225,7 +225,7 @@ export class WorkerRoutes {
     await kinds.check(attempt.workId, capabilityOf(flow));
     const timeoutMs = timeoutOfExtension(target);
     const gateway = await link.gateway();
-    const leftMs = await gateway.extendWork(attempt, timeoutMs, { caller, timeoutMs: link.timeoutMs, signal });
+    const leftMs = await gateway.extendJob(attempt, timeoutMs, { caller, timeoutMs: link.timeoutMs, signal });
     return { status: 204, headers: { "work-timeout-ms": `${leftMs}` } };
   }
 
@@ -258,7 +258,7 @@ export class WorkerRoutes {
     { count, waitMs, format }: ReservationParameters,
     lifetime: RequestLifetime,
   ): Promise<readonly TakenJob[]> {
-    const named = workVersionsOf(headers);
+    const named = jobVersionsOf(headers);
     const versions = this.#versionsOf(format === "json" && messages.version !== undefined ? [messages.version] : named);
     try {
       const { polls } = this.#queueOf(kind);

@@ -104,7 +104,7 @@ export function looksLikeKey(name: string): boolean {
 }
 
 /** Reads the header `Work-Versions`, by which a worker names the versions of the schema that it reads. Throws a `Problem`. */
-export function workVersionsOf(headers: IncomingHttpHeaders): readonly number[] | undefined {
+export function jobVersionsOf(headers: IncomingHttpHeaders): readonly number[] | undefined {
   const header = headers["work-versions"];
   if (header === undefined) return undefined;
   const versions = versionsIn([header].flat().join());

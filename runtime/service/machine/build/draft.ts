@@ -5,7 +5,7 @@ import type { RowOrder } from "../tables/row-order.ts";
 import { weightOf } from "../tables/row-sums.ts";
 import type { RowText } from "../tables/row-text.ts";
 import type { StoredTable } from "../tables/stored-table.ts";
-import type { Work } from "./work.ts";
+import type { SlicedTask } from "./sliced-task.ts";
 
 /** A copy of the tables that a build changes, and that can then replace them. It shares all unchanged rows with its source. */
 export class Draft {
@@ -67,7 +67,7 @@ export class Draft {
   }
 
   /** On disk, moves the trees with many changes into the store, so that `activate` has little left to do. */
-  *settle(): Work {
+  *settle(): SlicedTask {
     const { store } = this.database;
     for (const order of [...this.written].flatMap(({ orders }) => orders)) {
       if (store?.canInstall(order.tree) !== false) continue;

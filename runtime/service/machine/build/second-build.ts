@@ -6,9 +6,9 @@ import type { ServiceCode } from "../service-code.ts";
 import type { Database } from "../tables/database.ts";
 import { ACCEPT_LOSS } from "../upgrades/row-fit.ts";
 import type { Draft } from "./draft.ts";
+import type { SlicedTask } from "./sliced-task.ts";
 import { TableBuild } from "./table-build.ts";
 import { differencesOf } from "./table-differences.ts";
-import type { Work } from "./work.ts";
 
 export interface FirstBuild {
   readonly code: ServiceCode;
@@ -23,7 +23,7 @@ export interface FirstBuild {
 type Watch = (draft: Draft) => void;
 
 /** A rollback loses nothing if upgrading again gives the present rows. Returns the losses. */
-export function* lossesOf(rollback: FirstBuild, context: ApplyContext, watch: Watch): Work<string[]> {
+export function* lossesOf(rollback: FirstBuild, context: ApplyContext, watch: Watch): SlicedTask<string[]> {
   const { code, present, draft, from, to } = rollback;
   const [newer, older] = [code.schemaVersionOf(from), code.schemaVersionOf(to)];
   const again = new TableBuild(code, draft.database, to, from, context);
@@ -46,7 +46,7 @@ export function* lossesOf(rollback: FirstBuild, context: ApplyContext, watch: Wa
 }
 
 /** A step that remembers rows in a variable, as in a set of those it has seen, would spoil the build that follows a trial. */
-export function* repeatProblems(trial: FirstBuild, context: ApplyContext, watch: Watch): Work<string[]> {
+export function* repeatProblems(trial: FirstBuild, context: ApplyContext, watch: Watch): SlicedTask<string[]> {
   const { code, present, draft, from, to } = trial;
   const again = new TableBuild(code, present, from, to, context);
   try {

@@ -15,15 +15,15 @@ import { unreleasedRemovals } from "../upgrades/unreleased-removals.ts";
 import { CarriedRows } from "./carried-rows.ts";
 import { converts } from "./plan.ts";
 import { lossesOf, repeatProblems } from "./second-build.ts";
+import type { SlicedTask } from "./sliced-task.ts";
 import { BuildSpace } from "./space.ts";
 import { TableBuild } from "./table-build.ts";
-import type { Work } from "./work.ts";
 
 type Problems = readonly string[];
 
 /** The build of a version on one member. On the leader it also checks that the result fits, and that nothing is lost. */
 export class ServiceBuild implements StateBuild {
-  readonly work: Work<Problems> = this.#run();
+  readonly task: SlicedTask<Problems> = this.#run();
   readonly #present: Transactions;
   readonly #input: BuildInput;
   readonly #refusesUnreleasedRemovals: boolean;
@@ -52,7 +52,7 @@ export class ServiceBuild implements StateBuild {
     this.#tables?.draft.release();
   }
 
-  *#run(): Work<Problems> {
+  *#run(): SlicedTask<Problems> {
     const { code, database } = this.#present;
     const { from, to, context, checks } = this.#input;
     if (checks?.mode === "Undo") return yield* undoProblems(this.#present, this.#input, checks);
@@ -76,7 +76,7 @@ export class ServiceBuild implements StateBuild {
     return [...changeProblems(this.#present, from, to), ...removals];
   }
 
-  *#runChecked(tables: TableBuild, checks: BuildChecks): Work<Problems> {
+  *#runChecked(tables: TableBuild, checks: BuildChecks): SlicedTask<Problems> {
     const { code, database: present } = this.#present;
     const { from, to, trialContext } = this.#input;
     const { draft } = tables;
@@ -104,7 +104,10 @@ export class ServiceBuild implements StateBuild {
   }
 
   /** The rows that the background will rewrite must fit the new version, and all rows the limit. */
-  *#rowProblems({ draft: { database } }: TableBuild, { tablesBytesMax, acceptsLoss }: BuildChecks): Work<Problems> {
+  *#rowProblems(
+    { draft: { database } }: TableBuild,
+    { tablesBytesMax, acceptsLoss }: BuildChecks,
+  ): SlicedTask<Problems> {
     const { code, database: present } = this.#present;
     const { from, to, context } = this.#input;
     const target = { from: code.schemaVersionOf(from), version: code.schemaVersionOf(to), acceptsLoss };
@@ -121,7 +124,7 @@ export class ServiceBuild implements StateBuild {
   }
 
   /** The code that runs next must be able to read all jobs, timers and stored answers. */
-  *#messageProblems({ draft }: TableBuild, { acceptsLoss, kept, logFormat }: BuildChecks): Work<Problems> {
+  *#messageProblems({ draft }: TableBuild, { acceptsLoss, kept, logFormat }: BuildChecks): SlicedTask<Problems> {
     const { code, database: present } = this.#present;
     const { from, to, context } = this.#input;
     const [before, version] = [code.schemaVersionOf(from), code.schemaVersionOf(to)];

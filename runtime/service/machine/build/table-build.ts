@@ -11,9 +11,9 @@ import { lineOfFault } from "../upgrades/findings.ts";
 import { reasonOfMisfit, rewrittenRow, storedRowName } from "../upgrades/row-fit.ts";
 import { Draft } from "./draft.ts";
 import { type BuildStep, converts, mustRewrite, type Stage, stagesOf } from "./plan.ts";
+import { BATCH_ITEMS, type SlicedTask } from "./sliced-task.ts";
 import { StepRun } from "./step-run.ts";
 import { EarlierTables, notMigrated, tableInProgress, tablesBy } from "./step-tables.ts";
-import { BATCH_ITEMS, type Work } from "./work.ts";
 
 type AnyTable = Database["tables"][string];
 
@@ -67,7 +67,7 @@ export class TableBuild {
   }
 
   /** `observer` sees what `versionChanged` reads and writes. */
-  *run(observer?: RowGuard): Work {
+  *run(observer?: RowGuard): SlicedTask {
     const { database } = this.draft;
     const { schemaVersionOf } = this.#code;
     const wasEmpty = database.sums.bytes === 0;
@@ -91,7 +91,7 @@ export class TableBuild {
   }
 
   /** Makes the draft ready to replace its source. This follows the leader's checks, which need the jobs as they were. */
-  *complete(): Work {
+  *complete(): SlicedTask {
     const { definition, schemaVersionOf } = this.#code;
     if (converts(definition, schemaVersionOf(this.#from), schemaVersionOf(this.#to))) yield* this.#convertJobs();
     yield* this.draft.settle();
@@ -131,7 +131,7 @@ export class TableBuild {
     }
   }
 
-  *#runStage(stage: Stage): Work {
+  *#runStage(stage: Stage): SlicedTask {
     const { database } = this.draft;
     const context = { ...this.#context, version: stage.active, id: this.#nextId() };
     this.#prepareFor([stage]);
@@ -206,7 +206,7 @@ export class TableBuild {
     return existsIn(to, table) && [...versions.counts.keys()].some((one) => mustRewrite(definition, table, one, to));
   }
 
-  *#rewrite(table: StoredTable): Work {
+  *#rewrite(table: StoredTable): SlicedTask {
     const { database } = this.draft;
     const version = this.#code.schemaVersionOf(this.#to);
     yield* this.#inBatches(this.draft.empty(table), this.#context, database.tables, ([, text]) => {
@@ -224,7 +224,7 @@ export class TableBuild {
   }
 
   /** The replicated state converts the other jobs, at the entry. */
-  *#convertJobs(): Work {
+  *#convertJobs(): SlicedTask {
     const { database } = this.draft;
     const { jobs, tables } = this.#calls.system;
     for (const { stored: table } of [tables.jobParts, tables.queued, tables.failedJobs, tables.handledJobs]) {
@@ -240,7 +240,7 @@ export class TableBuild {
     context: ApplyContext,
     tables: Database["tables"],
     visit: (item: Item, own: BuildContext) => void,
-  ): Work {
+  ): SlicedTask {
     const left = Iterator.from(items);
     try {
       for (let next = left.next(); next.done !== true; yield) {

@@ -8,7 +8,7 @@ import { shown } from "../upgrades/findings.ts";
 import { rewrittenRow, rowName } from "../upgrades/row-fit.ts";
 import type { Draft } from "./draft.ts";
 import { RowFields } from "./row-fields.ts";
-import { inBatches, type Work } from "./work.ts";
+import { inBatches, type SlicedTask } from "./sliced-task.ts";
 
 /** Says how `actual` differs from `expected` in the tables that one of the drafts has written; `undefined` if it does not. */
 export function* differencesOf(
@@ -16,7 +16,7 @@ export function* differencesOf(
   actual: Database,
   drafts: readonly Draft[],
   version: number,
-): Work<string | undefined> {
+): SlicedTask<string | undefined> {
   const written = drafts.flatMap((draft) => [...draft.written]).map((table) => expected.counterpartOf(table));
   const texts: string[] = [];
   for (const table of expected.stored) {
@@ -32,7 +32,7 @@ function* inTable(
   actual: StoredTable,
   version: number,
   view: (row: Row) => Row,
-): Work<string[]> {
+): SlicedTask<string[]> {
   const examples: string[] = [];
   const counts = { lost: 0, changed: 0, added: 0 };
   let sharedCount = 0;

@@ -26,7 +26,7 @@ export class HandlerOrigin implements Origin {
   refuseFetch(wrapper: Wrapper): Error {
     const problem = `${this.#path} ${FETCHES}`;
     const error = unreadFaultAt(problem, wrapper);
-    // A report reads the stack, which runs regular expressions and the program's code. That could change the call's result.
+    // An event reads the stack, which runs regular expressions and the program's code. That could change the call's result.
     inOrigin(undefined, () => inMicrotask(() => this.#report(problem, error)));
     return error;
   }

@@ -17,7 +17,7 @@ export class HeapGuard {
     return this.#isAbove(FAIL_AT, rowsRead);
   }
 
-  #isAbove(share: number, rowsRead: number): boolean {
+  #isAbove(fraction: number, rowsRead: number): boolean {
     const usedBytes = heapUsedBytes();
     limitBytes ??= heapLimitBytes();
     if (usedBytes > TIGHT * limitBytes) tolerateFullHeap();
@@ -25,7 +25,7 @@ export class HeapGuard {
     const ownBytes = usedBytes - this.#floorBytes;
     // An array of rows grows in one step, for which there must be space.
     const growthBytes = Math.min(rowsRead, ownBytes / ROW_BYTES_MIN) * GROWTH_BYTES_PER_ROW;
-    return usedBytes + growthBytes > share * limitBytes && ownBytes > HARMLESS * limitBytes;
+    return usedBytes + growthBytes > fraction * limitBytes && ownBytes > HARMLESS * limitBytes;
   }
 }
 

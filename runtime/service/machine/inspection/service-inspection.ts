@@ -93,7 +93,7 @@ export class ServiceInspection implements Inspection {
   jobs({ onlyFailed = false }: { readonly onlyFailed?: boolean } = {}): Iterable<JobSummary> {
     const copy = this.#database.copy();
     const tables = copy.system;
-    const jobs = this.#jobs(tables, onlyFailed ? undefined : this.#scheduled.work());
+    const jobs = this.#jobs(tables, onlyFailed ? undefined : this.#scheduled.jobs());
     return releasing(copy, withKeys(jobs, tables));
   }
 
@@ -108,7 +108,7 @@ export class ServiceInspection implements Inspection {
     return {
       failedJobs: first(tables.failedJobs.all()).map((row) => this.#failedJob(tables, row)),
       handledJobs: first(tables.handledJobs.all({ reverse: true })).map((row) => this.#handledJob(row)),
-      unfinishedJobs: first(this.#unfinishedJobs(tables, this.#scheduled.work(countMax), OVERVIEW_READS_MAX)),
+      unfinishedJobs: first(this.#unfinishedJobs(tables, this.#scheduled.jobs(countMax), OVERVIEW_READS_MAX)),
       failedTimers: first(tables.failedTimers.all()).map((row) => this.#failedTimer(tables, row)),
       pendingTimers: first(this.#pendingTimers(tables, this.#scheduled.timers(OVERVIEW_READS_MAX), OVERVIEW_READS_MAX)),
     };
@@ -141,24 +141,30 @@ export class ServiceInspection implements Inspection {
 
   #failedJob(tables: SystemTables, row: SystemRow<"FailedJob">): JobSummary {
     const { workId, attempts, end, failedAt, throws } = row;
-    const piece = this.#messageIn("work", row.piece);
-    const job = { workId, state: "failed", piece, line: lineOf(tables, workId), attempts } as const;
+    const message = this.#messageIn("work", row.piece);
+    const job = { workId, state: "failed", piece: message, line: orderingKeyOf(tables, workId), attempts } as const;
     const name = jobTimer(workId);
     const thrown = throws > 0 && { throws, error: tables.problems.get(name)?.text, untilUnixMs: this.#nextTry(name) };
     return { ...job, failedAtUnixMs: failedAt, ...this.#outcomeOf(end), ...thrown };
   }
 
   #handledJob({ workId, piece: frame, attempts, problem, failedAt }: SystemRow<"HandledJob">): JobSummary {
-    const piece = this.#messageIn("work", frame);
-    return { workId, state: "handled", piece, attempts, failedAtUnixMs: failedAt, problem };
+    const job = this.#messageIn("work", frame);
+    return { workId, state: "handled", piece: job, attempts, failedAtUnixMs: failedAt, problem };
   }
 
   *#unfinishedJobs(tables: SystemTables, records: Iterable<SnapshotRecord>, eventsMax: number): Generator<JobSummary> {
-    const pieceOf = (frame: Uint8Array) => this.#messageIn("work", frame);
+    const messageOf = (frame: Uint8Array) => this.#messageIn("work", frame);
     for (const { event } of tables.waiting.all().take(eventsMax)) {
       if (event.type !== "Job") continue;
       const { workId, piece, attempts, end } = event;
-      const job = { workId, state: "running", piece: pieceOf(piece), line: lineOf(tables, workId), attempts } as const;
+      const job = {
+        workId,
+        state: "running",
+        piece: messageOf(piece),
+        line: orderingKeyOf(tables, workId),
+        attempts,
+      } as const;
       yield { ...job, ...this.#outcomeOf(end), waitsForMigration: true };
     }
     for (const record of records) {
@@ -167,14 +173,14 @@ export class ServiceInspection implements Inspection {
       yield {
         workId,
         state: JOB_STATES[stage],
-        piece: pieceOf(payload),
-        line: lineOf(tables, workId),
+        piece: messageOf(payload),
+        line: orderingKeyOf(tables, workId),
         attempts: begun,
         untilUnixMs: until,
       };
     }
     for (const { workId, piece, line } of tables.queued.all())
-      yield { workId, state: "queued", piece: pieceOf(piece), line, attempts: 0 };
+      yield { workId, state: "queued", piece: messageOf(piece), line, attempts: 0 };
   }
 
   #outcomeOf(end: JobEnd): Pick<JobSummary, "result" | "problem"> {
@@ -241,7 +247,7 @@ function isRetriedForMigration(tables: SystemTables, name: string): boolean {
   return migration !== undefined && !migration.isOrdered && saysLockedTable(tables.problems.get(name)?.text ?? "");
 }
 
-function lineOf({ heads }: SystemTables, workId: number): string | undefined {
+function orderingKeyOf({ heads }: SystemTables, workId: number): string | undefined {
   return heads.firstInIndex(workId)?.line;
 }
 

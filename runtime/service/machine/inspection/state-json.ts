@@ -32,7 +32,7 @@ class CatalogJson implements StateJson {
   readonly shapes: JsonShapes;
   readonly #definition: ServiceDefinition;
   readonly #rows: JsonCodec<Message>;
-  readonly #pieces: JsonCodec<Message>;
+  readonly #jobs: JsonCodec<Message>;
   readonly #results: JsonCodec<Message>;
 
   constructor(definition: ServiceDefinition) {
@@ -51,7 +51,7 @@ class CatalogJson implements StateJson {
     this.shapes = shapes;
     this.#definition = definition;
     this.#rows = codecOf("row", "RowMessage");
-    this.#pieces = codecOf("work", "WorkMessage");
+    this.#jobs = codecOf("work", "WorkMessage");
     this.#results = codecOf("workResult", "WorkResultMessage");
   }
 
@@ -102,9 +102,9 @@ class CatalogJson implements StateJson {
   jobText({ piece, result, ...job }: JobSummary, { hasIsoTimes = false } = {}): string {
     const shown = (text: string, name: string) =>
       hasIsoTimes ? withIsoTimes(text, { kind: "named", name }, this.shapes) : text;
-    const pieceText = piece ? shown(this.#pieces.toJson(piece), "WorkMessage") : null;
+    const jobText = piece ? shown(this.#jobs.toJson(piece), "WorkMessage") : null;
     const resultText = result ? `,"result":${shown(this.#results.toJson(result), "WorkResultMessage")}` : "";
-    return `${JSON.stringify(job).slice(0, -1)},"piece":${pieceText}${resultText}}`;
+    return `${JSON.stringify(job).slice(0, -1)},"piece":${jobText}${resultText}}`;
   }
 
   frameText(family: ServiceFamily, frame: Uint8Array): string {

@@ -1,7 +1,7 @@
 import { decodeOrderMessage, encodeOrderMessage } from "../../../../generated/tables/codec.ts";
 import type { OrderMessage, RowChange } from "../../../../generated/tables/messages.ts";
 import type { ApplyContext } from "../../../protocol/replicated/state-machine.ts";
-import { entryRefusedError } from "../../../protocol/replicated/state-machine-report.ts";
+import { entryRefusedError } from "../../../protocol/replicated/state-machine-event.ts";
 import { isInRefusedEntry } from "../../../protocol/replicated/system-calls.ts";
 import {
   type AdminCommand,

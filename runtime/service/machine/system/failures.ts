@@ -1,7 +1,7 @@
 import type { Event, Session, SessionEvents } from "../../../../generated/tables/messages.ts";
 import { userOf } from "../../../protocol/replicated/session.ts";
 import type { ApplyContext, SessionInfo } from "../../../protocol/replicated/state-machine.ts";
-import { entryRefusedError } from "../../../protocol/replicated/state-machine-report.ts";
+import { entryRefusedError } from "../../../protocol/replicated/state-machine-event.ts";
 import { type ErrorPlace, isInRefusedEntry, systemCallsOf } from "../../../protocol/replicated/system-calls.ts";
 import { backoffMs } from "../../../protocol/shared/doubling.ts";
 import { DATE_MS_MAX } from "../../../protocol/shared/limits.ts";
@@ -121,5 +121,5 @@ const CLOSED_PAUSE_MAX_MS = 8_000;
 /** Retries at this rate take about a quarter of a processor. */
 const TRIES_PER_MS = 4;
 const PROBLEM_LENGTH_MAX = 1_000;
-/** Beyond this, a failure is stored without its error text. The report still has the text. */
+/** Beyond this, a failure is stored without its error text. The event still has the text. */
 const PROBLEM_BYTES_MAX = 32 * 2 ** 20;

@@ -35,19 +35,19 @@ export class OrderedQueues {
   }
 
   /** `checkQuota` is called if the job must wait behind another, and refuses it by throwing. */
-  add(line: string, capability: string, payload: Uint8Array, checkQuota: () => void): WorkId {
-    if (typeof line !== "string" || line.length > LINE_LENGTH_MAX || !line.isWellFormed())
+  add(orderingKey: string, capability: string, payload: Uint8Array, checkQuota: () => void): WorkId {
+    if (typeof orderingKey !== "string" || orderingKey.length > ORDERING_KEY_LENGTH_MAX || !orderingKey.isWellFormed())
       throw ownError(
-        new TypeError(`the name of a line must be a text of at most ${LINE_LENGTH_MAX} characters`),
-        `the ordering key of a job must be a string of at most ${LINE_LENGTH_MAX} characters`,
+        new TypeError(`the name of a line must be a text of at most ${ORDERING_KEY_LENGTH_MAX} characters`),
+        `the ordering key of a job must be a string of at most ${ORDERING_KEY_LENGTH_MAX} characters`,
       );
     // A job that waits behind a head is only a row, so it counts against the tables and not against the limits on jobs.
-    const isBusy = this.#tables.heads.get(line) !== undefined;
+    const isBusy = this.#tables.heads.get(orderingKey) !== undefined;
     if (isBusy) checkQuota();
     else this.#checkCapacity(payload.length, capability);
     const workId = systemCallsOf(this.#calls.context).reserveWorkId();
-    if (isBusy) this.#tables.queued.put({ line, workId, piece: payload });
-    else this.#begin(line, workId, capability, payload);
+    if (isBusy) this.#tables.queued.put({ line: orderingKey, workId, piece: payload });
+    else this.#begin(orderingKey, workId, capability, payload);
     return workId;
   }
 
@@ -64,8 +64,8 @@ export class OrderedQueues {
    */
   partsOf(workId: WorkId): readonly SystemRow<"JobPart">[] {
     const { heads, jobParts } = this.#tables;
-    const line = jobParts.size === 0 ? undefined : heads.firstInIndex(workId)?.line;
-    return line === undefined ? [] : [...jobParts.all({ prefix: [line] })];
+    const orderingKey = jobParts.size === 0 ? undefined : heads.firstInIndex(workId)?.line;
+    return orderingKey === undefined ? [] : [...jobParts.all({ prefix: [orderingKey] })];
   }
 
   /**
@@ -91,58 +91,58 @@ export class OrderedQueues {
    */
   release(workId: WorkId, freesRoom: boolean): void {
     const { heads, queued, jobParts, jobDetails } = this.#tables;
-    const line = heads.firstInIndex(workId)?.line;
-    const first = line === undefined ? undefined : queued.first({ prefix: [line] });
+    const orderingKey = heads.firstInIndex(workId)?.line;
+    const first = orderingKey === undefined ? undefined : queued.first({ prefix: [orderingKey] });
     const next = first && this.#nextHead(first);
     if (next !== undefined && !freesRoom) this.#checkCapacity(next.payload.length, next.capability);
     jobDetails.delete(workId);
-    if (line === undefined) return;
+    if (orderingKey === undefined) return;
     for (const part of this.partsOf(workId)) {
-      jobParts.delete(line, part.workId);
+      jobParts.delete(orderingKey, part.workId);
       jobDetails.delete(part.workId);
     }
     if (first === undefined || next === undefined) {
-      heads.delete(line);
+      heads.delete(orderingKey);
       return;
     }
     const system = systemCallsOf(this.#calls.context);
     const isCombined = next.parts.length > 1;
-    for (const part of next.parts) queued.delete(line, part.workId);
+    for (const part of next.parts) queued.delete(orderingKey, part.workId);
     if (isCombined && hasJobParts(system.logFormat())) for (const part of next.parts) jobParts.put(part);
     // A combined job gets a new id. With the id of a part, cancelling that part would end the others too.
-    this.#begin(line, isCombined ? system.reserveWorkId() : first.workId, next.capability, next.payload);
+    this.#begin(orderingKey, isCombined ? system.reserveWorkId() : first.workId, next.capability, next.payload);
   }
 
-  #begin(line: string, workId: WorkId, capability: string, payload: Uint8Array): void {
+  #begin(orderingKey: string, workId: WorkId, capability: string, payload: Uint8Array): void {
     const { code, context } = this.#calls;
-    this.#tables.heads.put({ line, workId });
+    this.#tables.heads.put({ line: orderingKey, workId });
     systemCallsOf(context).resume({
       workId,
       capability,
       payload,
       begun: 0,
-      ...planOf(code.workOptionsIn(this.#calls, code.jobNames.current(capability))),
+      ...planOf(code.jobOptionsIn(this.#calls, code.jobNames.current(capability))),
     });
   }
 
   #nextHead(first: SystemRow<"Queued">): NextHead {
     const { code, schemaVersion, context } = this.#calls;
-    const { line, workId } = first;
+    const { line: orderingKey, workId } = first;
     const codec = code.messages.codec("work");
     const payload = code.messages.nearest("work", first.piece, schemaVersion);
-    const piece = codec.decode(payload.slice()).message;
-    const alone = { capability: code.jobNames.capability(piece.type), payload, parts: [first] };
-    const handler = code.handlers.work?.[piece.type];
+    const job = codec.decode(payload.slice()).message;
+    const alone = { capability: code.jobNames.capability(job.type), payload, parts: [first] };
+    const handler = code.handlers.work?.[job.type];
     const { queued, jobDetails } = this.#tables;
     // The parts of a job that was split run alone, or they would be combined again and fail in the same way.
     if (handler?.combine === undefined || jobDetails.get(workId)?.isSplit === true) return alone;
-    const [pieces, parts] = [[piece], [first]];
+    const [jobs, parts] = [[job], [first]];
     // In format 3 the worker gets the ids and keys of the parts in the frame of the job.
     const format = systemCallsOf(context).logFormat();
     const defaultKeyBytes = hasKeyPrefixes(format) ? DEFAULT_KEY_BYTES_MAX : 0;
     const keyBytesMax = hasJobParts(format) ? KEY_BYTES_MAX : Number.POSITIVE_INFINITY;
-    for (let [bytes, keyBytes] = [payload.length, 0]; pieces.length < (handler.combineMax ?? 100);) {
-      const next = queued.first({ prefix: [line], after: [line, parts.at(-1)?.workId] });
+    for (let [bytes, keyBytes] = [payload.length, 0]; jobs.length < (handler.combineMax ?? 100);) {
+      const next = queued.first({ prefix: [orderingKey], after: [orderingKey, parts.at(-1)?.workId] });
       if (next === undefined) break;
       bytes += next.piece.length;
       const key = jobDetails.get(next.workId)?.key;
@@ -150,18 +150,18 @@ export class OrderedQueues {
       if (bytes > sharedLimits.payloadBytesMax / 2 || keyBytes > keyBytesMax) break;
       // Decoders return views, which `combine` may change.
       const { message } = codec.decode(next.piece.slice());
-      if (message.type !== piece.type) break;
-      pieces.push(message);
+      if (message.type !== job.type) break;
+      jobs.push(message);
       parts.push(next);
     }
-    if (pieces.length === 1) return alone;
+    if (jobs.length === 1) return alone;
     try {
-      const combined = this.#calls.call(code.functions.combine.get(piece.type), pieces) as Message;
+      const combined = this.#calls.call(code.functions.combine.get(job.type), jobs) as Message;
       const bytes = copyOfPayload(codec.encode(combined, schemaVersion), "the combined job");
       return { capability: code.jobNames.capability(combined.type), payload: bytes, parts };
     } catch (cause) {
       // The queue continues without combining, only more slowly.
-      const error = new Error(`work.${piece.type}.combine has failed, so job ${workId} runs alone`, { cause });
+      const error = new Error(`work.${job.type}.combine has failed, so job ${workId} runs alone`, { cause });
       const place = { event: "workDone", workId, capability: alone.capability, isKept: true, runsAlone: true } as const;
       systemCallsOf(context).report(place, error);
       return alone;
@@ -169,6 +169,6 @@ export class OrderedQueues {
   }
 }
 
-const LINE_LENGTH_MAX = 1_024;
+const ORDERING_KEY_LENGTH_MAX = 1_024;
 /** A frame has this much space beside the longest job. It is enough for 3,000 parts without custom keys. */
 const KEY_BYTES_MAX = 200_000;

@@ -45,14 +45,14 @@ export class SystemJobs {
     checkFailures(this.#calls, this.#tables, jobType, byteLength);
   }
 
-  inOrder(line: string, piece: Message): WorkId {
+  inOrder(orderingKey: string, job: Message): WorkId {
     const { code, schemaVersion } = this.#calls;
-    const payload = copyOfPayload(code.messages.codec("work").encode(piece, schemaVersion), "the payload of the work");
-    this.checkFailures(piece.type, payload.length);
-    const capability = code.jobNames.capability(piece.type);
-    return this.#queues.add(line, capability, payload, () => {
+    const payload = copyOfPayload(code.messages.codec("work").encode(job, schemaVersion), "the payload of the work");
+    this.checkFailures(job.type, payload.length);
+    const capability = code.jobNames.capability(job.type);
+    return this.#queues.add(orderingKey, capability, payload, () => {
       // A queue whose jobs add their own successors could never drain at its quota.
-      if (capability !== this.#endingType) checkQueued(this.#calls, this.#tables, piece.type, payload.length);
+      if (capability !== this.#endingType) checkQueued(this.#calls, this.#tables, job.type, payload.length);
     });
   }
 
@@ -74,8 +74,8 @@ export class SystemJobs {
   stateOf(workId: WorkId, replicated: (workId: WorkId) => JobState | undefined): JobState | undefined {
     const { heads, queued, failedJobs, jobParts, jobDetails } = this.#tables;
     const system = systemCallsOf(this.#calls.context);
-    const line = jobParts.firstInIndex(workId)?.line;
-    const partOf = line === undefined ? undefined : heads.get(line)?.workId;
+    const orderingKey = jobParts.firstInIndex(workId)?.line;
+    const partOf = orderingKey === undefined ? undefined : heads.get(orderingKey)?.workId;
     const id = partOf ?? workId;
     const event = this.#failures.waiting.get(jobTimer(id))?.event;
     const ended = failedJobs.get(id) ?? (event?.type === "Job" ? event : undefined);
@@ -95,7 +95,7 @@ export class SystemJobs {
   /** Forgets the parts of combined jobs, and which jobs were such parts. No job has a custom key by now. */
   leaveFormat3(): void {
     const { jobParts, jobDetails } = this.#tables;
-    for (const { line, workId } of jobParts.all()) jobParts.delete(line, workId);
+    for (const { line: orderingKey, workId } of jobParts.all()) jobParts.delete(orderingKey, workId);
     for (const { workId } of jobDetails.all()) jobDetails.delete(workId);
   }
 
@@ -168,12 +168,12 @@ export class SystemJobs {
   /** Transcodes the messages in a row of a system table to the active version. */
   reword<Row extends { readonly piece: Uint8Array; readonly end?: JobEnd }>(row: Row): Row {
     const { code, schemaVersion } = this.#calls;
-    const piece = code.messages.nearest("work", row.piece, schemaVersion);
-    if (row.end?.type !== "Done") return { ...row, piece };
+    const job = code.messages.nearest("work", row.piece, schemaVersion);
+    if (row.end?.type !== "Done") return { ...row, piece: job };
     const stored = row.end.result;
     const result = withRepeatedKeys(() => code.messages.nearest("workResult", stored, schemaVersion));
     const claims = row.end.claims && code.messages.nearest("callerClaims", row.end.claims, schemaVersion);
-    return { ...row, piece, end: { ...row.end, result, claims } };
+    return { ...row, piece: job, end: { ...row.end, result, claims } };
   }
 
   forgetHandled(): void {
@@ -238,15 +238,18 @@ export class SystemJobs {
     const { messages, functions } = this.#calls.code;
     const { workId, attempts: attempt } = job;
     // Decoders return views, which a handler may change before it throws.
-    const piece = messages.codec("work").decode(job.piece.slice()).message;
+    const message = messages.codec("work").decode(job.piece.slice()).message;
     const { version: callVersion, message: answer } = withRepeatedKeys(() =>
       messages.codec("workResult").decode(result.slice()),
     );
     const session = sessionInfoOf(worker);
-    const caller = this.#callerOf(piece, claims === undefined ? session : { ...session, claims: textOfClaims(claims) });
+    const caller = this.#callerOf(
+      message,
+      claims === undefined ? session : { ...session, claims: textOfClaims(claims) },
+    );
     const context = Object.assign(own, { workId, attempt, session, reject, caller, callVersion });
     this.#forget(workId);
-    this.#calls.call(functions.done.get(piece.type), piece, answer, context);
+    this.#calls.call(functions.done.get(message.type), message, answer, context);
     this.#queues.release(workId, this.#isLeaving(job));
   }
 
@@ -254,10 +257,10 @@ export class SystemJobs {
    * Checks the access rule again for each call of `done`, so a stored result does not count once its worker has lost
    * access.
    */
-  #callerOf(piece: Message, worker: Asking): unknown {
+  #callerOf(job: Message, worker: Asking): unknown {
     const { code, schemaVersion, context } = this.#calls;
     try {
-      return code.guard?.check(piece, worker, { schemaVersion, context });
+      return code.guard?.check(job, worker, { schemaVersion, context });
     } catch (error) {
       throw error instanceof Forbidden ? new Rejection(error.reason) : error;
     }
@@ -266,8 +269,8 @@ export class SystemJobs {
   #failed(job: EndedJob, { problem, isFinal }: JobEnd & { readonly type: "Failed" }, own: Context): void {
     const { code } = this.#calls;
     const { workId, attempts, failedAt } = job;
-    const piece = code.messages.codec("work").decode(job.piece.slice()).message;
-    const handler = code.handlers.work?.[piece.type];
+    const message = code.messages.codec("work").decode(job.piece.slice()).message;
+    const handler = code.handlers.work?.[message.type];
     // After a final failure the parts have had their effects, and would repeat them.
     if (handler?.splitOnFailure === true && !isFinal && this.#queues.split(workId, this.#isLeaving(job))) {
       this.#forget(workId);
@@ -279,7 +282,7 @@ export class SystemJobs {
     this.#tables.failedJobs.put(kept);
     if (handler?.failed === undefined) return;
     const context = Object.assign(own, { workId, attempt: attempts });
-    this.#calls.call(code.functions.failed.get(piece.type), piece, problem, context);
+    this.#calls.call(code.functions.failed.get(message.type), message, problem, context);
     if (!this.#forget(workId)) return;
     this.#queues.release(workId, this.#isLeaving(job));
     if (predatesSystemTables(this.#calls.database, this.#calls.context)) return;

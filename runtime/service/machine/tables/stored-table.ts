@@ -37,7 +37,7 @@ export class StoredTable {
   groups: GroupSizes | undefined;
   /** It stays empty for a system table. */
   readonly versions: RowVersionCounts = new RowVersionCounts();
-  /** The last row that this process could not rewrite, so that a report can name it without a search. */
+  /** The last row that this process could not rewrite, so that an event can name it without a search. */
   leftBehind: TreeKey | undefined;
   /** Set on disk, where no start has read all rows. It gets a decoder's error, and returns the error to throw. */
   onUnreadable: ((cause: unknown) => unknown) | undefined;

@@ -40,14 +40,14 @@ export class ServiceActions implements Actions {
     this.random = randomOf(() => calls.context);
     this.timers = Object.fromEntries(definition.timers.map((timer) => [timer.name, this.#timer(timer)]));
     const work: Actions["work"] = {
-      add: (job: Message, options?: WorkOptions & JobKeyOption) => this.#noted(this.#addWork(job, options)),
+      add: (job: Message, options?: WorkOptions & JobKeyOption) => this.#noted(this.#addWithKey(job, options)),
       cancel: (workId, options) => this.#cancelJob(workId, options),
-      inOrder: (line, job, options) => {
+      inOrder: (orderingKey, job, options) => {
         if (Object.keys(Object(options ?? {})).some((name) => name !== "key") || typeof (options ?? {}) !== "object")
           throw ownError(new TypeError("work.inOrder takes no options but key: write them beside the handler"));
         const { jobs } = this.#system("work.inOrder");
         if (options?.key === undefined) this.keylessJobCount += 1;
-        return this.#noted(this.#withKey(options?.key, () => jobs.inOrder(line, job)));
+        return this.#noted(this.#withKey(options?.key, () => jobs.inOrder(orderingKey, job)));
       },
       retry: (workId, options) => this.#system("work.retry").jobs.retry(this.#openJob(workId), options),
     };
@@ -166,7 +166,7 @@ export class ServiceActions implements Actions {
     return workId;
   }
 
-  #addWork(job: Message, options: (WorkOptions & JobKeyOption) | undefined): WorkId {
+  #addWithKey(job: Message, options: (WorkOptions & JobKeyOption) | undefined): WorkId {
     if (options?.key === undefined) {
       this.keylessJobCount += 1;
       return this.#addJob(job, options);
@@ -208,7 +208,7 @@ export class ServiceActions implements Actions {
   #addJob(job: Message, options: WorkOptions | undefined): WorkId {
     const { context, code, schemaVersion } = this.#calls;
     const payload = code.messages.codec("work").encode(job, schemaVersion);
-    const usual = code.workOptionsIn(this.#calls, job.type);
+    const usual = code.jobOptionsIn(this.#calls, job.type);
     this.#rules.jobs.checkFailures(job.type, payload.length);
     let limit: "workPendingMax" | "workPendingBytesMax" = "workPendingMax";
     // The queue asks for the payload only if it has capacity for one more job.

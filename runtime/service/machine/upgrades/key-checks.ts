@@ -1,7 +1,7 @@
 import type { KeyRecord } from "../../../protocol/replicated/keys/key-records.ts";
 import { type StoredMessages, UNKNOWN_VERSION } from "../../../protocol/replicated/migrator.ts";
 import { DATE_MS_MAX } from "../../../protocol/shared/limits.ts";
-import { inBatches, type Work } from "../build/work.ts";
+import { inBatches, type SlicedTask } from "../build/sliced-task.ts";
 import type { ServiceCode } from "../service-code.ts";
 import { shown } from "./findings.ts";
 import { ACCEPT_LOSS } from "./row-fit.ts";
@@ -23,7 +23,7 @@ export class KeyChecks {
     this.#target = rollback?.acceptsLoss ? undefined : rollback?.version;
   }
 
-  *scan(): Work {
+  *scan(): SlicedTask {
     if (this.#target === undefined && (this.#code.definition.versions[0] === 1 || this.#readSummary())) return;
     yield* inBatches(this.#kept.keys(), (key) => this.#check(key));
   }

@@ -1,6 +1,6 @@
 /** What a leader checks of the rows before it changes the version. */
 import { pageOf } from "../../../storage/state/layers/layered-tree.ts";
-import { inBatches, type Work } from "../build/work.ts";
+import { inBatches, type SlicedTask } from "../build/sliced-task.ts";
 import { existsIn, isConverted } from "../definition.ts";
 import type { Database } from "../tables/database.ts";
 import { bytesOf } from "../tables/row-text.ts";
@@ -9,7 +9,7 @@ import type { Findings } from "./findings.ts";
 import { fitOf, misfitOf, type RowTarget, storedRowName } from "./row-fit.ts";
 
 /** Finds the rows of which the conversions up to a version would lose a part. */
-export function* checkRounding({ definition, stored }: Database, version: number, findings: Findings): Work {
+export function* checkRounding({ definition, stored }: Database, version: number, findings: Findings): SlicedTask {
   for (const table of stored) {
     const { name, message } = table.definition;
     const awaitsConversion = (stored: number) => isConverted(definition, "row", message, stored, version);
@@ -26,7 +26,12 @@ export function* checkRounding({ definition, stored }: Database, version: number
 }
 
 /** Finds the rows that the background could not rewrite in the target's version. Returns by how many bytes they will grow. */
-export function* checkFit(database: Database, table: StoredTable, target: RowTarget, findings: Findings): Work<number> {
+export function* checkFit(
+  database: Database,
+  table: StoredTable,
+  target: RowTarget,
+  findings: Findings,
+): SlicedTask<number> {
   const known = growthIfAllFit(database, table, target);
   if (known !== undefined) return known;
   let growth = 0;

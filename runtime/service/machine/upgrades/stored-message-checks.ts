@@ -4,7 +4,7 @@ import type { ApplyContext, WorkId } from "../../../protocol/replicated/state-ma
 import { textOfThrown } from "../../../protocol/shared/thrown-text.ts";
 import { withNonFinite } from "../../../wire/scalars.ts";
 import { withRepeatedKeys } from "../../../wire/stored-rules.ts";
-import { inBatches, type Work } from "../build/work.ts";
+import { inBatches, type SlicedTask } from "../build/sliced-task.ts";
 import { ConversionError } from "../conversions/conversion-error.ts";
 import type { FamilyCodec, TimerDefinition } from "../definition.ts";
 import type { ServiceMessages } from "../messages/service-messages.ts";
@@ -54,7 +54,7 @@ export function* checkQueuedJobs(
   { system, storedCatalog }: StoredByService,
   findings: Findings,
   change?: TriedChange,
-): Work {
+): SlicedTask {
   const mayStrand = change?.isUpgrade === true && Boolean(code.definition.unhandledJobs?.size);
   // Commands wait for this check, and an upgrade that leaves the jobs as they are needs none.
   if (change?.isUpgrade && !change.isConverted && !mayStrand && storedCatalog?.hasSameJobs !== false) return;
@@ -80,7 +80,7 @@ export function storedMessageProblems(
     const finding = jobFinding(code, storedCatalog, change, { family, workId, frame, isReported });
     if (finding !== undefined) findings.add(finding.kind, finding.text);
   };
-  for (const { workId, capability, payload } of kept.work()) {
+  for (const { workId, capability, payload } of kept.jobs()) {
     const job = { family: "work", workId, frame: payload, jobType: jobNames.current(capability) } as const;
     const finding =
       jobFinding(code, storedCatalog, change, job) ??

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Member, MemberId } from "../../../protocol/index.ts";
-import type { EngineReport } from "../../../protocol/server/engine-report.ts";
+import type { EngineReport } from "../../../protocol/server/engine-event.ts";
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
 import { Alarm } from "../../../shared/shell/alarm.ts";
 import { STATE_FOLDER } from "../../state/files/checkpoint-files.ts";
@@ -125,7 +125,7 @@ export class EtcdEngine implements ConsensusEngine {
     const noting = { requests: this.#requests, transactions: this.#transactions, memberId, storeId };
     this.notes = storedNotes(noting);
     this.queryNotes = storedQueryNotes(this.#client, noting);
-    const onReport = (report: EngineReport) => this.#report(report);
+    const onReport = (event: EngineReport) => this.#report(event);
     this.#isInEtcd = snapshots?.inEtcd !== false;
     this.stateHome = snapshots && this.#newStateHome(snapshots, storedMarks(noting));
     const keptInEtcd = keptKeys({
@@ -730,11 +730,11 @@ export class EtcdEngine implements ConsensusEngine {
     this.#report({ type: "engineProblem", problem });
   }
 
-  #report(report: EngineReport): void {
-    this.#application?.onReport?.(report);
+  #report(event: EngineReport): void {
+    this.#application?.onReport?.(event);
     // The engine's own `onReport` gets only the kinds that `EtcdEngineReport` has always had.
-    if (report.type === "engineProblem" || report.type === "storeCreated" || report.type === "storageStalls") return;
-    this.#options.onReport(report);
+    if (event.type === "engineProblem" || event.type === "storeCreated" || event.type === "storageStalls") return;
+    this.#options.onReport(event);
   }
 
   // ---------------------------------------------------------------- refusals

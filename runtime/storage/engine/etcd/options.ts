@@ -55,8 +55,8 @@ export interface EtcdEngineOptions {
    * run. Otherwise a server that is restarted after etcd has lost its data starts an empty service. Default: `false`.
    */
   readonly mustExist?: boolean | undefined;
-  /** Called with the engine's reports. The server gets them as well, for its own `onReport`, `logger` and metrics. */
-  readonly onReport?: ((report: EtcdEngineReport) => void) | undefined;
+  /** Called with the engine's events. The server gets them as well, for its own `onReport`, `logger` and metrics. */
+  readonly onReport?: ((event: EtcdEngineReport) => void) | undefined;
 }
 
 /** Where a member keeps its own snapshots. At least two members need this option, because two must have each snapshot. */
@@ -89,11 +89,11 @@ export interface EtcdSnapshotOptions {
   readonly inEtcd?: boolean | undefined;
 }
 
-/** A report for the operator about the store. */
+/** An event for the operator about the store. */
 export type EtcdEngineReport =
   /**
    * etcd's store has reached 80 % of `storageQuotaBytes` or more. At its quota etcd accepts no writes until an operator
-   * makes space. The report is repeated at each further percent.
+   * makes space. The event is repeated at each further percent.
    */
   | { readonly type: "storageFillsUp"; readonly storageBytes: number; readonly storageQuotaBytes: number }
   /**
@@ -111,7 +111,7 @@ export type EtcdEngineReport =
   | { readonly type: "cleanupFailed"; readonly error: Error }
   /**
    * Fewer than two members run and have a recent snapshot on their own disks, so the log cannot be truncated, and
-   * etcd's store has reached a quarter of `storageQuotaBytes`. The report is repeated at each further percent.
+   * etcd's store has reached a quarter of `storageQuotaBytes`. The event is repeated at each further percent.
    */
   | { readonly type: "copiesMissing"; readonly storageBytes: number }
   /**
@@ -131,7 +131,7 @@ export interface CheckedEtcdEngineOptions {
   readonly storageQuotaBytes: number;
   readonly snapshots: CheckedSnapshotOptions | undefined;
   readonly mustExist: boolean;
-  readonly onReport: (report: EtcdEngineReport) => void;
+  readonly onReport: (event: EtcdEngineReport) => void;
 }
 
 export interface CheckedSnapshotOptions {
@@ -173,8 +173,8 @@ export function checkEtcdEngineOptions(options: EtcdEngineOptions): CheckedEtcdE
     storageQuotaBytes: count("storageQuotaBytes", options.storageQuotaBytes, limits.etcdStorageQuotaBytes),
     snapshots: options.snapshots && checkSnapshots(options.snapshots, tls),
     mustExist: options.mustExist !== undefined && flag("mustExist", options.mustExist),
-    onReport: (report) =>
-      callSafely(onReport, report, (error) => warnOnceOf(options, "onReport of etcdEngine threw", error)),
+    onReport: (event) =>
+      callSafely(onReport, event, (error) => warnOnceOf(options, "onReport of etcdEngine threw", error)),
   };
 }
 

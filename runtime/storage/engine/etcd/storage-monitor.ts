@@ -1,4 +1,4 @@
-import type { EngineReport } from "../../../protocol/server/engine-report.ts";
+import type { EngineReport } from "../../../protocol/server/engine-event.ts";
 import { roughDuration } from "../../../protocol/shared/rough-duration.ts";
 import type { EtcdStatus } from "./client/etcd-client.ts";
 import { limits } from "./limits.ts";
@@ -9,7 +9,7 @@ export interface StorageMonitorOptions {
   readonly client: { status(timeoutMs: number): Promise<EtcdStatus> };
   readonly compaction: HistoryCompaction;
   readonly storageQuotaBytes: number;
-  readonly onReport: (report: EngineReport) => void;
+  readonly onReport: (event: EngineReport) => void;
   readonly isLeading: () => boolean;
   /** Whether the log grows because too few members store snapshots on their own disks. */
   readonly lacksCopies: () => boolean;

@@ -5,7 +5,7 @@ import { chunksWithoutRows, type LogSource, NoStoreError } from "./log-source.ts
 
 export type { LogRecord, SnapshotRecord };
 
-/** An item read from a store. Indexes are those that the state machine and the reports use. */
+/** An item read from a store. Indexes are those that the state machine and the events use. */
 export type LogItem =
   | { readonly type: "entry"; readonly term: number; readonly entry: AppliedEntry }
   /** The store lacks these entries, because a snapshot has replaced them. */

@@ -1,7 +1,7 @@
 import type { BuildChecks, BuildInput } from "../../../../protocol/replicated/migrator.ts";
 import { textOfThrown } from "../../../../protocol/shared/thrown-text.ts";
 import { Draft } from "../../build/draft.ts";
-import type { Work } from "../../build/work.ts";
+import type { SlicedTask } from "../../build/sliced-task.ts";
 import { existsIn } from "../../definition.ts";
 import { Transactions } from "../../transactions/transactions.ts";
 import { Findings } from "../../upgrades/findings.ts";
@@ -15,7 +15,11 @@ import { rowsLeftIn } from "../former-events.ts";
  * Why a migration that 0.5.0 has begun cannot be cancelled. The undo log restores the locked tables, but commands have kept
  * changing the others, so their rows, jobs and timers must fit the former version as in any rollback.
  */
-export function* undoProblems(calls: Transactions, input: BuildInput, checks: BuildChecks): Work<readonly string[]> {
+export function* undoProblems(
+  calls: Transactions,
+  input: BuildInput,
+  checks: BuildChecks,
+): SlicedTask<readonly string[]> {
   const { code, database, system } = calls;
   const { from, to, context } = input;
   const { acceptsLoss, kept, logFormat } = checks;
@@ -46,7 +50,7 @@ export function* undoProblems(calls: Transactions, input: BuildInput, checks: Bu
 }
 
 /** Applies the undo log to a copy, and returns the problem if that fails. */
-function* undoAll(calls: Transactions, { from, to, context }: BuildInput): Work<string | undefined> {
+function* undoAll(calls: Transactions, { from, to, context }: BuildInput): SlicedTask<string | undefined> {
   const { database } = calls;
   const { undoLog } = calls.system.migrations;
   try {

@@ -1,4 +1,4 @@
-import type { EngineReport } from "../../../../protocol/server/engine-report.ts";
+import type { EngineReport } from "../../../../protocol/server/engine-event.ts";
 import { EtcdRequestError } from "../client/etcd-failure.ts";
 import { limits } from "../limits.ts";
 
@@ -14,10 +14,10 @@ export interface CompactionClient {
  */
 export class HistoryCompaction {
   readonly #client: CompactionClient;
-  readonly #onReport: (report: EngineReport) => void;
+  readonly #onReport: (event: EngineReport) => void;
   #isDenied = false;
 
-  constructor(client: CompactionClient, onReport: (report: EngineReport) => void) {
+  constructor(client: CompactionClient, onReport: (event: EngineReport) => void) {
     this.#client = client;
     this.#onReport = onReport;
   }

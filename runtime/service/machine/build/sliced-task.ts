@@ -1,7 +1,7 @@
 /** A task that yields after each batch, so that a shell can run it in slices of time. */
-export type Work<Result = void> = Generator<undefined, Result, undefined>;
+export type SlicedTask<Result = void> = Generator<undefined, Result, undefined>;
 
-export function* inBatches<Item>(items: Iterable<Item>, visit: (item: Item) => void): Work {
+export function* inBatches<Item>(items: Iterable<Item>, visit: (item: Item) => void): SlicedTask {
   let count = 0;
   for (const item of items) {
     visit(item);
@@ -10,8 +10,8 @@ export function* inBatches<Item>(items: Iterable<Item>, visit: (item: Item) => v
   }
 }
 
-export function runAtOnce(work: Work): void {
-  while (work.next().done !== true);
+export function runAtOnce(task: SlicedTask): void {
+  while (task.next().done !== true);
 }
 
 /** Few, because an item may call the application's code. */

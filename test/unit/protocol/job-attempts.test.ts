@@ -24,9 +24,9 @@ class Stage extends ScriptedTable {
   }
 }
 
-function withWorker(workMax = 1, ...options: ConstructorParameters<typeof ScriptedTable>): Stage {
+function withWorker(jobsMax = 1, ...options: ConstructorParameters<typeof ScriptedTable>): Stage {
   const stage = new Stage(...options);
-  stage.entry(session("w", ["a", "b"], workMax));
+  stage.entry(session("w", ["a", "b"], jobsMax));
   return stage;
 }
 

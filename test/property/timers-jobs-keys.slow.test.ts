@@ -197,11 +197,11 @@ class World {
       if (running !== undefined) expect([running.attempt, now >= notBefore]).toEqual([failures + 1, true]);
     }
     for (const { sessionId, capabilities } of replicated.sessions.values()) {
-      const workMax = Number(capabilities["zraft-work-max"] ?? Number.NaN);
-      if (Number.isNaN(workMax)) continue;
+      const jobsMax = Number(capabilities["zraft-work-max"] ?? Number.NaN);
+      if (Number.isNaN(jobsMax)) continue;
       const held = jobs.filter(({ holder, attempts }) => holder === sessionId && attempts?.stage !== "Taken");
-      expect(held.length).toBeLessThanOrEqual(workMax);
-      if (held.length === workMax || replicated.isSilentWorker(sessionId)) continue;
+      expect(held.length).toBeLessThanOrEqual(jobsMax);
+      if (held.length === jobsMax || replicated.isSilentWorker(sessionId)) continue;
       // A worker with room leaves only suspects waiting, and only while it holds one.
       const hasSuspect = held.some(({ attempts }) => attempts?.lost);
       const left = jobs.filter(

@@ -9,8 +9,8 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { JobPolls } from "../../runtime/service/http/jobs/job-polls.ts";
 import { newDirectory } from "../support/directories.ts";
 import { until } from "../support/until.ts";
+import { type AnyMessage, type Release, release } from "./job-releases.ts";
 import { outcomes, post, workIdOf } from "./stage.ts";
-import { type AnyMessage, type Release, release } from "./work-releases.ts";
 
 const [first, second] = [await release(1), await release(2)];
 

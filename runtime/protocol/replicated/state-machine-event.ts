@@ -52,14 +52,14 @@ export function entryRefusedError(index: number): Error {
   return new Error(`the operator has refused entry ${index} of the log`);
 }
 
-/** Records which command or query threw an error, for the report, and returns the error. */
+/** Records which command or query threw an error, for the event, and returns the error. */
 export function thrownIn(request: string, error: unknown): unknown {
   if (error instanceof Error) requests.set(error, request);
   return error;
 }
 
-/** Creates the report for an error that `apply` or `query` threw. */
-export function reportOfThrown(
+/** Creates the event for an error that `apply` or `query` threw. */
+export function eventOfThrown(
   call: "apply" | "query",
   sessionId: SessionId,
   index: number | undefined,

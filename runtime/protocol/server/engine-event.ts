@@ -1,4 +1,4 @@
-/** A report of the engine about its store. It reaches the application like every other report of the server. */
+/** An event of the engine about its store. It reaches the application like every other event of the server. */
 export type EngineReport =
   /** The engine found no store at `place`, a directory or a prefix of keys, and has started an empty service there. */
   | { readonly type: "storeCreated"; readonly place: string }

@@ -16,8 +16,8 @@ export type PieceOf<Codec extends ClientCodec, Capability> =
  * An attempt at a job, which the test ends. To simulate a worker that hangs or dies, move the clock instead.
  * `extendAttempt` of `hawser/client` gives it more time.
  */
-export interface TestAttempt<Piece, Result> {
-  readonly piece: Piece;
+export interface TestAttempt<Job, Result> {
+  readonly piece: Job;
   readonly workId: number;
   /** The number of the attempt, from 1. */
   readonly attempt: number;
@@ -37,14 +37,14 @@ export function testAttempt(
   extend: Extensible[typeof EXTEND],
 ): TestAttempt<unknown, unknown> & Extensible {
   const bytes = new Uint8Array(payload);
-  const piece = codec.work === undefined ? bytes : codec.work.decode(bytes);
+  const job = codec.work === undefined ? bytes : codec.work.decode(bytes);
   return {
-    piece,
+    piece: job,
     workId,
     attempt,
     workKey,
     ...(partKeys && { partKeys }),
-    done: async (result) => report({ type: "Done", result: encodedResult(codec, nameOf(piece) ?? "", result) }),
+    done: async (result) => report({ type: "Done", result: encodedResult(codec, nameOf(job) ?? "", result) }),
     fail: (problem) => report({ type: "Failed", problem }),
     [EXTEND]: extend,
   };

@@ -13,8 +13,8 @@ import { freePort } from "../support/child-server.ts";
 import { newDirectory } from "../support/directories.ts";
 import { SharedLog } from "../support/shared-log.ts";
 import { until } from "../support/until.ts";
+import { type AnyMessage, release } from "./job-releases.ts";
 import { post, workIdOf } from "./stage.ts";
-import { type AnyMessage, release } from "./work-releases.ts";
 
 const { api, clientCodec } = await release(2);
 const HOUR_MS = 3_600_000;
