@@ -5,7 +5,6 @@ import { limits as sharedLimits } from "../protocol/shared/limits.ts";
 import { copyOut } from "../protocol/shared/own-bytes.ts";
 import { duration } from "../shared/shell/check-options.ts";
 import { atEndOfTurn, inMicrotask, inNextTurn } from "../shared/shell/next-turn.ts";
-import { rejectedFor } from "./caller-stack.ts";
 import type { CallOutcome, WatchedCall } from "./client-telemetry.ts";
 import { decodedAnswer, encoded, nameOf } from "./codec.ts";
 import { type CheckedConnectOptions, callback, type SubmitOptions, shortText } from "./options.ts";
@@ -191,4 +190,21 @@ let settleNewest: (answer: unknown) => void;
  */
 function keepSettler(resolve: (answer: unknown) => void): void {
   settleNewest = resolve;
+}
+
+/**
+ * Returns a promise that is rejected with `error` a moment later, once the error's stack names the waiting callers.
+ *
+ * A network error is created where none of the application's functions run, so its own stack would not lead to the
+ * caller. V8 adds the async functions that wait for a promise to stacks taken in one of the promise's reactions, so the
+ * stack is taken again there. This costs time only when there is an error.
+ */
+function rejectedFor(error: Error): Promise<never> {
+  // By the second turn the caller waits for this promise: its own promise was resolved with this one.
+  return Promise.resolve()
+    .then(() => {})
+    .then(() => {
+      Error.captureStackTrace(error);
+      throw error;
+    });
 }

@@ -2,11 +2,18 @@ import { describeLifetime, describeTag, wireLine } from "../../model/documentati
 import { isTag } from "../../model/frame.ts";
 import type { Model } from "../../model/model.ts";
 import { isVersioned } from "../../plan/frame-parts.ts";
-import type { Declaration, EnumDeclaration, RecordDeclaration, UnionDeclaration } from "../../plan/shapes.ts";
+import { headerFields } from "../../plan/header-fields.ts";
+import type {
+  Declaration,
+  EnumDeclaration,
+  FieldDeclaration,
+  RecordDeclaration,
+  UnionDeclaration,
+} from "../../plan/shapes.ts";
 import { partWireLine, tagDoc, wireParts } from "../wire-docs.ts";
-import { type Accessor, accessorsOf } from "./accessors.ts";
 import { GoWriter, quoted } from "./go-text.ts";
 import type { Library } from "./libraries.ts";
+import { free, goName } from "./names.ts";
 import type { GoTypes } from "./value-types.ts";
 
 export interface EmittedMessages {
@@ -152,6 +159,28 @@ class MessagesFile {
     });
     this.#writer.line(")");
   }
+}
+
+/** A method of a family's interface that returns a field of the header. */
+interface Accessor {
+  readonly method: string;
+  readonly field: FieldDeclaration;
+  /** The type of its result. A field in which nil stands for the default gives that default. */
+  readonly type: string;
+}
+
+function accessorsOf(union: UnionDeclaration, types: GoTypes): readonly Accessor[] {
+  // `UnknownCase` has no header.
+  if (union.isOpen) return [];
+  // A struct cannot have a field and a method of one name. The field keeps it, because programs already use that.
+  const taken = new Set(
+    union.variants.flatMap(({ record }) => record.fields.map(({ name }) => types.field(record, name))),
+  );
+  return headerFields(union).map((field) => ({
+    method: free(`Get${goName(field.name)}`, taken),
+    field,
+    type: types.text(field.isWrapped ? types.shapes.inside(field.shape) : field.shape),
+  }));
 }
 
 const WRAPPED_DOC = "Encoders write the default for nil. Decoders never give nil.";

@@ -1,15 +1,16 @@
 import { readModel } from "../../model/read-model.ts";
 import type { GeneratedFile, GenerateOptions } from "../generated-file.ts";
 import { generatedHeader } from "../generated-header.ts";
+import { anchorOfType } from "./anchors.ts";
 import type { Section } from "./block.ts";
-import { callerSections } from "./caller-section.ts";
+import { code, codeLink, paragraph, section } from "./block.ts";
 import { compatibilitySection } from "./compatibility-section.ts";
 import { flowsSection } from "./flow-sections.ts";
 import { frameSection } from "./frame-section.ts";
 import { printHtml } from "./html/print-html.ts";
 import { indexSection } from "./index-section.ts";
 import { errorsSection, limitsSection } from "./limits-sections.ts";
-import { hasVersions, type ManualSource } from "./manual-source.ts";
+import { hasVersions, isEverywhere, lifetimeText, type ManualSource } from "./manual-source.ts";
 import { printMarkdown } from "./markdown/print-markdown.ts";
 import { messagesSection } from "./message-sections.ts";
 import { notationSection } from "./notation-section.ts";
@@ -58,4 +59,22 @@ export function describeProtocol(source: ManualSource): Section {
       indexSection(source),
     ],
   };
+}
+
+/** Says what a service knows of its callers. A schema without `caller` gets no section. */
+function callerSections(source: ManualSource): readonly Section[] {
+  const { caller } = source.model;
+  if (caller === undefined) return [];
+  const versions = isEverywhere(caller, source) ? "" : ` in ${lifetimeText(caller, source)}`;
+  const claims = paragraph(
+    `Each caller${versions} has the claims `,
+    codeLink(anchorOfType(caller.type), caller.type),
+    ". The server takes them from the caller's token or key, so clients never send them.",
+  );
+  const rules = paragraph(
+    "The service has a rule for each command, query and job type. A call that its rule forbids is not applied. It gets the code ",
+    code("ERR_FORBIDDEN"),
+    ", and over HTTP the status 403.",
+  );
+  return [section("callers", "Callers", [claims, rules])];
 }

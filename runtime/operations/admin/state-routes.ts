@@ -1,16 +1,16 @@
 import { isUtf8 } from "node:buffer";
 import type { ServerResponse } from "node:http";
-import type { Inspection } from "../../protocol/replicated/system-port.ts";
+import type { Inspection, JobSummary, TimerSummary } from "../../protocol/replicated/system-port.ts";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import type { Server } from "../../server/server.ts";
 import { nextTurn } from "../../shared/shell/next-turn.ts";
 import { UnavailableError } from "../../storage/engine/consensus.ts";
 import { ByteQueue } from "../../wire/stream/byte-queue.ts";
 import { type AdminCommandReader, adminCommandReaders, operatorOf, rowsToPut } from "./admin-commands.ts";
+import type { ServiceAnswer } from "./answers.ts";
 import { type Answer, HEADERS, json, refusal } from "./http-answer.ts";
 import { limits } from "./limits.ts";
 import { type OperatorRoute, route, sent } from "./operations.ts";
-import { overviewText } from "./overview.ts";
 import { serviceAnswer } from "./service-answer.ts";
 import { checkParameters, type ListName, linesOf, pageOf, stateList } from "./state-lists.ts";
 
@@ -120,6 +120,42 @@ async function sendLines(pieces: Iterable<string>, response: ServerResponse): Pr
     response.destroy();
   }
 }
+
+/** The JSON of an `OverviewAnswer`. `service` must be from the same turn, so that the counts fit the lists. */
+function overviewText(inspection: Inspection, service: ServiceAnswer): string {
+  const json = inspection.json();
+  const jobs = (items: readonly JobSummary[], count: number) => {
+    const texts = items.map((job) => json.jobText(job, { hasIsoTimes: true }));
+    return listText(texts, count);
+  };
+  const timers = (items: readonly TimerSummary[], count: number) => {
+    const texts = items.map((timer) => json.timerText(timer));
+    return listText(texts, count);
+  };
+  const lists = inspection.overview(ITEMS_MAX);
+  const { failedJobs = 0, handledJobs = 0, failedTimers = 0 } = service.systemTables ?? {};
+  const parts = [
+    `"failedJobs":${jobs(lists.failedJobs, failedJobs)}`,
+    `"handledJobs":${jobs(lists.handledJobs, handledJobs)}`,
+    `"unfinishedJobs":${jobs(lists.unfinishedJobs, service.workUnfinished)}`,
+    `"failedTimers":${timers(lists.failedTimers, failedTimers)}`,
+    `"pendingTimers":${timers(lists.pendingTimers, service.timers - failedTimers)}`,
+  ];
+  return `{${parts}}\n`;
+}
+
+/** The list ends early if its items are long. */
+function listText(texts: readonly string[], count: number): string {
+  let characters = 0;
+  const fitting = texts.filter((text) => {
+    const fits = characters <= limits.adminPageCharactersMax;
+    characters += text.length;
+    return fits;
+  });
+  return `{"items":[${fitting}],"count":${count}}`;
+}
+
+const ITEMS_MAX = 25;
 
 const LISTS: readonly ListName[] = ["rows", "jobs", "timers"];
 const LINES = "application/jsonl; charset=utf-8";

@@ -1,7 +1,8 @@
+import type { StateFigures } from "../replicated/replicated-state.ts";
 import { EntryClock } from "../server/entry-clock.ts";
 import { limits as processLimits, type ServerEndpointLimits } from "../server/limits.ts";
-import { effectOfMove } from "../server/time-setting.ts";
 import { InvalidArgumentError } from "../shared/errors.ts";
+import { roughDuration } from "../shared/rough-duration.ts";
 import type { GroupCommit } from "./group-commit.ts";
 import type { MemberContext } from "./member-context.ts";
 import type { Answers } from "./member-events.ts";
@@ -65,4 +66,17 @@ export class ServiceTime {
     if (movedMs !== 0) member.report({ type: "timeSet", index, movedMs });
     return { index, movedMs };
   }
+}
+
+/** Describes what would happen to the state if the service's time moved by `movedMs`; `undefined` if nothing would. */
+function effectOfMove(movedMs: number, figures: Pick<StateFigures, "timers" | "keys" | "work">): string | undefined {
+  const { timers, keys, work } = figures;
+  let jobs = 0;
+  for (const { delayed, running } of work.values()) jobs += delayed + running;
+  if (timers + jobs + keys === 0) return undefined;
+  const counts = `timers: ${timers}, delayed or running jobs: ${jobs}, idempotency keys: ${keys}`;
+  const span = roughDuration(movedMs);
+  return movedMs > 0
+    ? `the time would go forward by ${span}, and each deadline within that span would pass at once (${counts})`
+    : `the time would go back by ${span}, and each deadline would keep its date and so come that much later (${counts}); a backup and a restore move the deadlines back too`;
 }

@@ -1,9 +1,8 @@
 import { wrongOption } from "../../protocol/shared/option-errors.ts";
 import { describe, flag, withMethods } from "../shell/check-options.ts";
-import { combined } from "./combined.ts";
 import type { Logger, LoggingOptions } from "./logging.ts";
 import { safeTelemetry } from "./safe-telemetry.ts";
-import type { Telemetry } from "./telemetry.ts";
+import type { Recorder, Telemetry } from "./telemetry.ts";
 
 /** Options for observing a server or a client. */
 export interface ObservationOptions {
@@ -54,4 +53,28 @@ function telemetries(value: ObservationOptions["telemetry"]): readonly Telemetry
     );
   }
   return list as readonly Telemetry[];
+}
+
+/**
+ * Combines several telemetry objects into one. Each gets every metric, and the first one with a tracer gets the spans.
+ */
+function combined(telemetries: readonly Telemetry[]): Telemetry | undefined {
+  if (telemetries.length < 2) return telemetries[0];
+  return {
+    attach(source): Recorder {
+      const recorders = telemetries.map((telemetry) => telemetry.attach(source));
+      return {
+        tracer: recorders.find(({ tracer }) => tracer !== undefined)?.tracer,
+        histogram(name, attributes) {
+          const takers = recorders.map((recorder) => recorder.histogram(name, attributes));
+          return (seconds) => {
+            for (const take of takers) take(seconds);
+          };
+        },
+        detach() {
+          for (const recorder of recorders) recorder.detach();
+        },
+      };
+    },
+  };
 }

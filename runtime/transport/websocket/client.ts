@@ -10,7 +10,6 @@ import { checkKeys, describe, flag } from "../../shared/shell/check-options.ts";
 import { leavesMachineInClearText } from "../../shared/shell/clear-text.ts";
 import { limits } from "../limits.ts";
 import type { Transport } from "../transport.ts";
-import { parseWebSocketAddress } from "./address.ts";
 import { type SocketClass, WebSocketConnection } from "./connection.ts";
 import { Tokens, tokenProblem } from "./tokens.ts";
 
@@ -69,4 +68,16 @@ function urlOf(address: string, needsTls: boolean): URL {
   const url = parseWebSocketAddress(address);
   if (!needsTls || !leavesMachineInClearText(url)) return url;
   throw wrongOption("token", `would travel to ${url.host} in clear text: use TLS, or set the option insecure`);
+}
+
+/** Parses `ws://HOST:PORT/PATH` or `wss://…`, to which a client connects. Throws `InvalidArgumentError`. */
+function parseWebSocketAddress(address: string): URL {
+  // The parser of URLs accepts much that is probably a mistake: it reads 10.1 as 10.0.0.1, and takes "a b" apart.
+  const isForm = /^wss?:\/\/(?:\[[\da-f:.]+\]|[a-z0-9_](?:[a-z0-9_.-]*[a-z0-9_.])?)(?::\d{1,5})?(?:\/[^\s#]*)?$/i;
+  const url = isForm.test(address) && URL.canParse(address) ? new URL(address) : undefined;
+  const isNumeric = /^wss?:\/\/[\d.]+(?:[:/]|$)/i.test(address);
+  if (url === undefined || url.port === "0" || (isNumeric && !address.includes(`//${url.hostname}`))) {
+    throw wrongOption("address", `"${address}" cannot be used: write it like wss://example.com/hawser`);
+  }
+  return url;
 }

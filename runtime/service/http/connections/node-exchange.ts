@@ -1,15 +1,16 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import type { ServerHttp2Stream } from "node:http2";
+import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { wasReset } from "../../../security/access/exposure.ts";
 import { ByteQueue } from "../../../wire/stream/byte-queue.ts";
 import { joinWaitingChunks } from "../../../wire/stream/small-chunks.ts";
 import type { Incoming } from "../exchange.ts";
+import { limits } from "../limits.ts";
 import { Problem } from "../problem.ts";
 import { wholeUrl } from "../requests/routes.ts";
 import { askForBody } from "./continuation.ts";
 import { http2StreamOf } from "./http2-connections.ts";
-import { limitPipelining } from "./pipelining.ts";
 import { whenOver } from "./response-end.ts";
 
 /** A request of Node's server. It does not become a standard `Request` first, which would cost more than the command. */
@@ -78,3 +79,17 @@ function bodyOf(
     request.on("close", () => request.readableEnded || cutShort());
   });
 }
+
+/**
+ * Closes a connection of a program's own server on which too many requests wait behind others. There Node parses all requests that
+ * arrive, and only the end of the connection stops it. In hawser's own servers no request waits behind another.
+ */
+function limitPipelining({ socket }: IncomingMessage, response: ServerResponse): void {
+  if (response.socket !== null) return;
+  const count = (change: number) => waitingCounts.set(socket, (waitingCounts.get(socket) ?? 0) + change);
+  count(1);
+  response.once("socket", () => count(-1));
+  if ((waitingCounts.get(socket) ?? 0) > limits.httpPipelinedRequestsMax) socket.destroy();
+}
+
+const waitingCounts = new WeakMap<Socket, number>();

@@ -2,16 +2,18 @@ import { RAISE_DISK } from "../../../protocol/replicated/limits.ts";
 import { limitsOf } from "../../../protocol/replicated/logged-limits.ts";
 import type { BuildChecks, BuildInput, BuildProgress, StateBuild } from "../../../protocol/replicated/migrator.ts";
 import type { MigrationStep } from "../../../protocol/replicated/system-port.ts";
-import { existsIn } from "../definition.ts";
+import { existsIn, type ServiceDefinition } from "../definition.ts";
 import { undoProblems } from "../old-formats/batches/undo-checks.ts";
 import { rowsLeftIn } from "../old-formats/former-events.ts";
 import { changeProblems } from "../system/change-checks.ts";
+import type { Database } from "../tables/database.ts";
 import type { Transactions } from "../transactions/transactions.ts";
 import { Findings } from "../upgrades/findings.ts";
 import { KeyChecks } from "../upgrades/key-checks.ts";
+import { fieldsLost } from "../upgrades/lost-fields.ts";
 import { checkFit, checkRounding } from "../upgrades/row-checks.ts";
+import type { RowTarget } from "../upgrades/row-fit.ts";
 import { checkQueuedJobs, storedMessageProblems } from "../upgrades/stored-message-checks.ts";
-import { unreleasedRemovals } from "../upgrades/unreleased-removals.ts";
 import { CarriedRows } from "./carried-rows.ts";
 import { converts } from "./plan.ts";
 import { lossesOf, repeatProblems } from "./second-build.ts";
@@ -142,4 +144,26 @@ export class ServiceBuild implements StateBuild {
       ...keys.problems(),
     ];
   }
+}
+
+/**
+ * Lists what an upgrade to the newest version, a draft, would remove from tables that have rows. Only `hawser release` asks
+ * whether a removal is meant, so nobody has agreed to these.
+ */
+function unreleasedRemovals(
+  definition: ServiceDefinition,
+  database: Database,
+  { from, version, acceptsLoss }: RowTarget,
+): readonly string[] {
+  const released = definition.versions.at(-2);
+  if (acceptsLoss || released === undefined || from > released || version <= released) return [];
+  const removed = database.stored.flatMap(({ definition: table, bytes }) => {
+    if (bytes === 0 || !existsIn(released, table)) return [];
+    if (!existsIn(version, table)) return [`the table ${table.name}`];
+    return fieldsLost(definition, table, version, [released]).map((field) => `values of ${table.name}.${field}`);
+  });
+  if (removed.length === 0) return [];
+  return [
+    `a change that is not released would remove ${removed.join(", ")}: take it back, or run hawser release and generate the code again`,
+  ];
 }

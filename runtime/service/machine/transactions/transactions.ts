@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { hasCommonRules } from "../../../protocol/replicated/format-features.ts";
+import { HandlerFault } from "../../../protocol/replicated/handler-fault.ts";
 import type { ApplyContext } from "../../../protocol/replicated/state-machine.ts";
 import type { WithSystemCalls } from "../../../protocol/replicated/system-calls.ts";
 import { ownError } from "../../../protocol/shared/own-errors.ts";
+import { WireError } from "../../../wire/wire-error.ts";
 import { HandlerRunner } from "../calls/handler-runner.ts";
 import type { Handler } from "../calls/handler-table.ts";
 import type { RowChange } from "../handlers.ts";
@@ -11,7 +13,6 @@ import type { Context, ServiceCode } from "../service-code.ts";
 import { SystemRules } from "../system/system-rules.ts";
 import type { Database } from "../tables/database.ts";
 import type { Row } from "../tables/stored-table.ts";
-import { narrowIdFault } from "./narrow-ids.ts";
 import { ServiceActions } from "./service-actions.ts";
 import type { Transactor } from "./transactor.ts";
 
@@ -148,6 +149,20 @@ export class Transactions implements Transactor {
 function areEqual(one: Row, other: Row): boolean {
   for (const name in one) if (typeof one[name] !== "object" && !Object.is(one[name], other[name])) return false;
   return isDeepStrictEqual(one, other);
+}
+
+/**
+ * The fault for a call that has put one of its ids into a field that is too narrow; `undefined` for any other error.
+ * `isId` knows the ids that the call was given, so another large number gets no such advice.
+ */
+function narrowIdFault(error: unknown, isId: (number: number) => boolean): HandlerFault | undefined {
+  // The error of an answer or of a migration step wraps that of the encoder.
+  const refusal = error instanceof WireError || !(error instanceof Error) ? error : error.cause;
+  if (!(refusal instanceof WireError) || refusal.number === undefined || !isId(refusal.number)) return undefined;
+  const problem = `${refusal.path} is too narrow for an id, which needs 53 bits`;
+  return Object.assign(new HandlerFault(`${problem}: give the field the type id or int (u53 in the long form)`), {
+    cause: error,
+  });
 }
 
 /** The limit allows for a tree in which each row sums up its children, which needs one round for each level. */
