@@ -49,7 +49,7 @@ test("each check of the nemesis exists, and so has its control in checks.slow.te
   expect(entries.flatMap(([, { nemesis = [] }]) => nemesis).filter((name) => !names.includes(name))).toEqual([]);
 });
 
-// The searches for planted bugs run only once a week, so the gate notices an edit that has outdated one.
+// The searches for planted bugs run only when an oracle changes, so the gate notices an edit that has outdated one.
 test("each planted bug fits the sources", () => {
   const named = (bugs: Readonly<Record<string, Edit>>) => Object.entries(bugs).map(([name, bug]) => ({ ...bug, name }));
   const etcdEdits = etcdMutations.flatMap(({ name, edits }) => edits.map((edit) => ({ ...edit, name })));

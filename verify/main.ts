@@ -1,15 +1,16 @@
 /** `npm run verify` starts one of the runs, or one of the programs that they are made of. See verify/README.md. */
+import { run } from "./runs/run.ts";
+
 const programs: Readonly<Record<string, () => Promise<unknown>>> = {
-  changed: () => import("./runs/changed.ts"),
   conformance: () => import("./conformance/main.ts"),
   coverage: () => import("./coverage/main.ts"),
-  full: () => import("./runs/full.ts"),
+  full: () => run("full"),
   fuzz: () => import("./fuzz/main.ts"),
   "fuzz-c": () => import("./conformance/codecs/c/fuzz.ts"),
-  gate: () => import("./runs/gate.ts"),
+  gate: () => run("gate"),
   nemesis: () => import("./nemesis/main.ts"),
   "newer-etcd": () => import("./newer-etcd/main.ts"),
-  night: () => import("./runs/night.ts"),
+  planted: () => run("planted"),
   protocol: () => import("../scripts/check-protocol.ts"),
   recovery: () => import("./recovery/main.ts"),
   releases: () => import("./releases/main.ts"),
@@ -19,14 +20,13 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   "simulate-etcd": () => import("./etcd-simulation/simulate.ts"),
   "simulate-mutations": () => import("./simulator/find-mutations.ts"),
   tests: () => import("./runs/tests.ts"),
-  times: () => import("./runs/times.ts"),
+  weekly: () => run("weekly"),
 };
 
-const usage = `npm run verify                          the full run: all that the gate leaves out, with fixed seeds
-npm run verify -- night                 the full run, in which the longest checks take turns
-npm run verify -- changed               the checks that have not passed with their present inputs
-npm run verify -- times                 the slowest checks
-npm run verify -- gate                  what every change must pass, with fixed seeds
+const usage = `npm run verify                          the full run: the slow tests, with fixed seeds
+npm run verify -- gate                  what every change must pass
+npm run verify -- weekly                package managers, emulators, other compilers and the site
+npm run verify -- planted               whether the oracles find planted bugs
 npm run verify -- search --minutes N    a search for bugs, with new seeds
 npm run verify -- NAME [--help] …       one of: ${Object.keys(programs).join(", ")}`;
 

@@ -12,6 +12,7 @@ import { EtcdRequestError } from "../../runtime/storage/engine/etcd/client/etcd-
 import { Certificates, pemOf } from "../support/certificates.ts";
 import { TcpProxy } from "../support/proxy.ts";
 import { administer, describeWithEtcd, enableUsers, newPrefix, startEtcd } from "../support/real-etcd.ts";
+import { eventually } from "../support/until.ts";
 import { bytes } from "./recorder.ts";
 
 describeWithEtcd("requests to etcd", () => {
@@ -311,14 +312,6 @@ async function failureOf(request: Promise<unknown>): Promise<RequestFailure> {
   );
   if (error instanceof EtcdRequestError) return error.failure;
   throw new Error("the request was answered, a failure was expected", { cause: error });
-}
-
-async function eventually<Value>(request: () => Promise<Value>): Promise<Value> {
-  for (;;) {
-    const answer = await request().catch(() => undefined);
-    if (answer !== undefined) return answer;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
 }
 
 async function tokenOf(endpoint: string, name: string): Promise<string> {

@@ -89,7 +89,7 @@ test("an HTTP worker counts between two of its requests", async () => {
 
 test("jobs of a type that the service no longer has are named as such", () => {
   const counts = new Map([["Fax", { delayed: 0, waiting: 1, running: 0 }]]);
-  const monitor = new WorkerMonitor({ work: { counts, paused: new Set() }, jobTypeOf: String } as never, ["Letter"]);
+  const monitor = new WorkerMonitor({ jobs: { counts, paused: new Set() }, jobTypeOf: String } as never, ["Letter"]);
   expect(monitor.strandedJobs(() => false, 0)).toEqual([{ jobType: "Fax", cause: "unknownType" }]);
 });
 

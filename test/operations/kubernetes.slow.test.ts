@@ -188,7 +188,7 @@ describeWithEtcd("three servers with more than 64 MiB", () => {
     await stopAndStart(second);
     for (const pod of pods) await expect.poll(() => add(pod)).toBe(150_000);
     // The archive can restore the new release once it has a snapshot of that release.
-    await expect.poll(status, { timeout: 120_000, interval: 500 }).toMatch(/backup +0.0 s behind.*no problems/s);
+    await expect.poll(status, { timeout: 60_000, interval: 500 }).toMatch(/backup +0.0 s behind.*no problems/s);
     expect(
       pods.flatMap(({ log }) => log).filter(({ event }) => event === "snapshotFailed" || event === "backupFailed"),
     ).toEqual([]);

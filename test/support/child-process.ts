@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { sourceFlags } from "./node-flags.ts";
+import { WAIT_SECONDS } from "./until.ts";
 
 /** Runs a test program (`*.child.ts`, by its path in `test/`) in its own process, and reads its output line by line. */
 export class Child {
@@ -38,11 +39,15 @@ export class Child {
     });
   }
 
-  /** Resolves with the first line that begins with `prefix`, even if it came earlier. */
+  /** Resolves with the first line that begins with `prefix`, even if it came earlier. Rejects after a minute. */
   said(prefix: string): Promise<string> {
     const line = this.lines.find((candidate) => candidate.startsWith(prefix));
     if (line !== undefined) return Promise.resolve(line);
-    return new Promise((resolve, reject) => this.#watchers.push({ prefix, resolve, reject }));
+    return new Promise((resolve, reject) => {
+      this.#watchers.push({ prefix, resolve, reject });
+      const message = `waited ${WAIT_SECONDS} s in vain for the child to say "${prefix}"`;
+      setTimeout(() => reject(new Error(`${message}: ${this.errors}`)), WAIT_SECONDS * 1_000).unref();
+    });
   }
 
   /** Writes a line to the child's standard input. */

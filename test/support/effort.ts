@@ -6,4 +6,9 @@ export function tries(count: number): number {
   return Math.ceil(count * factor);
 }
 
+/** Every fourth of many alike and slow cases, from the first. The weekly run takes all, by `HAWSER_EFFORT=4`. */
+export function someOf<Case>(cases: readonly Case[]): readonly Case[] {
+  return cases.filter((_, index) => index % Math.ceil(4 / factor) === 0);
+}
+
 const factor = Number(process.env["HAWSER_EFFORT"] ?? 1);

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { someOf } from "../support/effort.ts";
 import { migrateLedger } from "../support/migrated-ledger.ts";
 
 const HEAP_MIB = 96;
@@ -7,7 +8,7 @@ const REFUSED = /version 1 stays active.*--max-old-space-size.*STATE_STORAGE=dis
 
 const neededMiB = (outcome = "") => Number(/need a heap of about (\d+) MiB/.exec(outcome)?.[1]);
 
-test.each(["addCurrency", "readsRows"] as const)(
+test.each(someOf(["addCurrency", "readsRows"] as const))(
   "the migration %s is refused before its first row, and passes with a tenth more than the heap that the refusal names",
   async (step) => {
     const plan = { rowCount: ROWS, changes: [{ version: 2, step }] };

@@ -5,6 +5,7 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 import { type AnyCodec, writeService } from "../support/build-service.ts";
 import { Child } from "../support/child-process.ts";
 import { newDirectory } from "../support/directories.ts";
+import { someOf } from "../support/effort.ts";
 import { eventually, until } from "../support/until.ts";
 
 /** Real servers whose heap is far smaller than their limits. */
@@ -62,13 +63,15 @@ async function start(directory: string, heapMiB = HEAP_MIB, semiSpaceMiB?: numbe
   };
 }
 
-test.each([
-  ["orders", 1_000, "tablesBytesMax"],
-  ["links", 1_000, "tablesBytesMax"],
-  ["pages", 50, "tablesBytesMax"],
-  ["timers", 1_000, "timersBytesMax"],
-  ["work", 500, "workPendingMax"],
-])(
+test.each(
+  someOf([
+    ["orders", 1_000, "tablesBytesMax"],
+    ["links", 1_000, "tablesBytesMax"],
+    ["pages", 50, "tablesBytesMax"],
+    ["timers", 1_000, "timersBytesMax"],
+    ["work", 500, "workPendingMax"],
+  ]),
+)(
   "%s are refused before the heap ends, and the server starts again with the same heap",
   async (kind, batch, limit) => {
     const directory = newStore();
@@ -180,10 +183,12 @@ test("full tables can go back a version", async () => {
   expect(child.lines).toContain("report versionChanged");
 }, 180_000);
 
-test.each([
-  ["blobs", "otherBlobs"],
-  ["pages", "otherPages"],
-])(
+test.each(
+  someOf([
+    ["blobs", "otherBlobs"],
+    ["pages", "otherPages"],
+  ]),
+)(
   "one command replaces all %s of full tables, also when it is undone or replayed",
   async (kind, other) => {
     const directory = newStore();

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { gatePlan } from "../runs/gate-plan.ts";
+import { gatePlan } from "../runs/checks.ts";
 import { type Plan, runPlan } from "../runs/steps.ts";
 import { readOptions } from "../shared/options.ts";
 import { changedLines } from "./changed-lines.ts";

@@ -1,93 +1,79 @@
-/** The checks of the gate and of the full run. All have fixed seeds, so a change fails only for what it has changed. */
-import { conformance, core, etcd, generator, type Inputs, servers, services, testInputs } from "./areas.ts";
-import type { Step } from "./steps.ts";
+/** The checks of each run. All have fixed seeds, so a change fails only for what it has changed. */
+import { globSync } from "node:fs";
+import { join } from "node:path";
+import type { Plan, Step } from "./steps.ts";
 
 export interface Check {
   /** A command, or the path of a test file. */
   readonly name: string;
-  readonly inputs: Inputs;
   /** Commands that install something for it. Each runs once. */
   readonly needs?: readonly Step[];
 }
 
-const simulator = [...services, "verify/simulator"];
-const etcdSimulator = [...core, ...etcd, "verify/etcd-simulation"];
-const nemesis = [...servers, "verify/nemesis"];
-const releases = [...servers, "verify/releases"];
-const recovery = [...servers, "verify/recovery"];
-const diskEvents = "kill-in-checkpoint,kill-in-conversion,flip-state-bit";
+/** These have most constructs. The full run takes all schemas. */
+const gateSchemas = ["schema/messages.yaml", "test/codegen/emit/every-type.yaml"].map((file) => `--schema ${file}`);
 const benchPackages = "npm run bench -- packages";
 const sitePackages = "npm ci --prefix site --loglevel error";
 
-/** These have most constructs. The full run takes all schemas, and compiles random ones. */
-const gateSchemas = ["schema/messages.yaml", "test/codegen/emit/every-type.yaml"].map((file) => `--schema ${file}`);
+/**
+ * What every change must pass. It must stay below 15 minutes on two cores. It has the checks of the riskiest code, so
+ * room comes from removing repeated work, and not from moving tests out.
+ */
+export const gatePlan: Plan = {
+  alone: ["npm test"],
+  // These tests often wait for etcd, so the other steps run beside them.
+  together: [
+    "npx vitest run --project gate",
+    "npm run lint",
+    `npm run verify -- conformance --only codecs ${gateSchemas.join(" ")}`,
+    "npm run verify -- recovery --seed 2 --seeds 1 --steps 7",
+    "npm run verify -- protocol",
+    "npm run verify -- simulate --seed 1 --seeds 8",
+    "npm run verify -- releases --seed 23 --seeds 1 --worlds 1 --steps 60",
+    "npm run verify -- simulate-etcd --seed 1 --seeds 100",
+  ],
+};
 
-export const gateCommands: readonly Check[] = [
-  { name: "npm run lint", inputs: "everything" },
-  verify(`conformance --only codecs ${gateSchemas.join(" ")}`, conformance),
-  verify("recovery --seed 2 --seeds 1 --steps 7", recovery),
-  verify("protocol", "everything"),
-  verify("simulate --seed 1 --seeds 8", simulator),
-  verify("releases --seed 23 --seeds 1 --worlds 1 --steps 60", releases),
-  verify("simulate-etcd --seed 1 --seeds 100", etcdSimulator),
+/** What depends more on other people's tools than on a change of hawser, and the remaining cases of `someOf`. */
+export const weeklyChecks: readonly Check[] = [
+  { name: "test/package/install.isolated.test.ts" },
+  { name: "test/package/init-react.isolated.test.ts" },
+  { name: "test/build-recipes.slow.test.ts" },
+  { name: "test/protocol-change/all-checks.slow.test.ts" },
+  { name: "npm run verify -- conformance --only readers" },
+  { name: "npm run verify -- conformance --only emulated --random 50" },
+  { name: "npm run verify -- newer-etcd" },
+  { name: "npx tsx site/build.ts --base /hawser/", needs: [sitePackages] },
+  { name: "HAWSER_EFFORT=4 npx vitest run test/handlers/stuck tables/small-heap floods/small-heap migration-heap" },
 ];
 
-const fullCommands: readonly Check[] = [
-  verify("conformance --only readers", conformance),
-  { name: "HAWSER_EFFORT=3 npm run verify -- conformance --only codecs --random 10000", inputs: conformance },
-  verify("conformance --only emulated --random 50", conformance),
-  verify("schemas --seed 1 --count 60 --languages all", conformance),
-  verify("schemas --seed 1000 --count 100", conformance),
-  verify("fuzz-c --seed 1 --inputs 20000", conformance),
-  verify("fuzz --seed 1 --inputs 5000", [...generator, "verify/fuzz"]),
-  verify("newer-etcd", [...etcd, "verify/newer-etcd", "test/engine"]),
-  verify("simulate --seed 9 --seeds 122", simulator),
-  verify("simulate-mutations", ["runtime/protocol", "runtime/service/machine", "verify/simulator"]),
-  verify("simulate-etcd --seed 101 --seeds 100", etcdSimulator),
-  verify("simulate-etcd --mutations --seeds 1500", [...etcd, "verify/etcd-simulation"]),
-  verify("releases --seed 1 --seeds 12 --worlds 2", releases),
-  verify("recovery --seed 3 --seeds 5", recovery),
-  verify("recovery --seed 12 --seeds 1", recovery),
-  // With an odd seed etcd keeps the snapshots, and with an even one the servers do.
-  verify("nemesis --seed 1", nemesis),
-  verify("nemesis --seed 2 --engine etcd --seconds 120", nemesis),
-  verify(`nemesis --seed 1 --engine lmdb --state disk --only ${diskEvents},cut-power,change-version`, nemesis),
-  verify(`nemesis --seed 1 --engine etcd --state mixed --only ${diskEvents},kill-in-fetch,lose-store`, nemesis),
-  verify("nemesis --seed 1 --planted", ["runtime/storage/engine", "verify/nemesis"]),
-  { name: "npx --yes knip@6.63.0", inputs: "everything", needs: [benchPackages, sitePackages] },
-  { name: "npx tsc -p bench", inputs: "everything", needs: [benchPackages] },
-  { name: "npx tsc -p site", inputs: ["site"], needs: [sitePackages] },
-  {
-    name: "npx tsx site/build.ts --base /hawser/",
-    inputs: ["site", "docs", "decisions", "schema/wire-protocol.md", "api", "README.md"],
-    needs: [sitePackages],
-  },
+/** These show that the oracles find bugs, so they need to run only when an oracle changes. */
+export const plantedChecks: readonly Check[] = [
+  { name: "verify/releases/planted-bugs.slow.test.ts" },
+  { name: "test/calls/languages/planted-bugs.slow.test.ts" },
+  { name: "npm run verify -- simulate-mutations" },
+  { name: "npm run verify -- simulate-etcd --mutations --seeds 1500" },
+  { name: "npm run verify -- nemesis --seed 1 --planted" },
 ];
 
-/** The commands, and the tests among these files. */
-export function allChecks(files: readonly string[]): readonly Check[] {
-  return [...gateCommands, ...fullCommands, ...files.filter(isTestFile).map(testCheck)];
-}
-
-export function isTestFile(name: string): boolean {
-  return /^(test|verify)\/.*\.test\.ts$/.test(name);
-}
-
-export function isInFullRun(check: Check): boolean {
-  return fullCommands.includes(check) || /\.(slow|isolated)\.test\.ts$/.test(check.name);
-}
-
-function testCheck(file: string): Check {
-  const matches = Object.keys(testInputs).filter((start) => file.startsWith(start));
-  const declared = testInputs[matches.sort().at(-1) ?? ""] ?? "everything";
-  const folder = file.split("/").slice(0, 2).join("/");
-  return {
-    name: file,
-    inputs: declared === "everything" ? declared : [file, folder, ...declared],
-    needs: file.startsWith("test/bench.") ? [benchPackages] : [],
-  };
-}
-
-function verify(args: string, inputs: Inputs): Check {
-  return { name: `npm run verify -- ${args}`, inputs };
+/** All slow tests that no other run has. The nemesis, the fuzzers, and random schemas and releases are left to the search. */
+export function fullChecks(): readonly Check[] {
+  const elsewhere = new Set([...weeklyChecks, ...plantedChecks].map(({ name }) => name));
+  const tests = globSync("{test,verify}/**/*.{slow,isolated}.test.ts", {
+    cwd: join(import.meta.dirname, "../.."),
+    exclude: ["**/tmp-*"],
+  });
+  return [
+    { name: "npm run verify -- conformance --only codecs" },
+    { name: "npm run verify -- simulate --seed 9 --seeds 122" },
+    { name: "npm run verify -- simulate-etcd --seed 101 --seeds 100" },
+    { name: "npm run verify -- recovery --seed 3 --seeds 5" },
+    { name: "npm run verify -- recovery --seed 12 --seeds 1" },
+    { name: "npx --yes knip@6.63.0", needs: [benchPackages, sitePackages] },
+    { name: "npx tsc -p bench", needs: [benchPackages] },
+    { name: "npx tsc -p site", needs: [sitePackages] },
+    ...tests
+      .filter((name) => !elsewhere.has(name))
+      .map((name) => ({ name, needs: name.startsWith("test/bench.") ? [benchPackages] : [] })),
+  ];
 }

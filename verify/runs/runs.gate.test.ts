@@ -1,7 +1,9 @@
+import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { fullChecks, plantedChecks, weeklyChecks } from "./checks.ts";
+import { planOf } from "./plan.ts";
 import { Searches } from "./searches.ts";
 import { runPlan } from "./steps.ts";
-import { checksOfTurn, turnAt } from "./turns.ts";
 
 function printedLines(): () => string {
   const log = vi.spyOn(console, "log").mockImplementation(() => {});
@@ -59,14 +61,17 @@ test("a search begins no program that is longer than the time that is left", () 
   expect(searches.next(5, 1)).toBeUndefined();
 });
 
-test("each long check runs once in three nights, and every other check each night", () => {
-  const times = { short: 299, a: 300, b: 300, c: 900, d: 500 };
-  const checks = ["new", "short", "b", "a", "c", "d"].map((name) => ({ name, inputs: [] }));
-  const namesOn = (day: string) => checksOfTurn(checks, turnAt(Date.parse(day)), times).map(({ name }) => name);
-  expect(["1970-01-01T23:59Z", "1970-01-02", "1970-01-03", "1970-01-04"].map(namesOn)).toEqual([
-    ["new", "short", "b", "c"],
-    ["new", "short", "d"],
-    ["new", "short", "a"],
-    ["new", "short", "b", "c"],
-  ]);
+test("a plan starts the longest checks first, and short test files share a process", () => {
+  const times = { "a.test.ts": 70, "b.test.ts": 60, "c.test.ts": 50, "d.test.ts": 5, long: 500 };
+  const checks = ["c.test.ts", "new.test.ts", "a.test.ts", "long", "b.test.ts"].map((name) => ({ name }));
+  const { together, needs } = planOf([...checks, { name: "d.test.ts", needs: ["install"] }], times);
+  const steps = together.map((step) => step.replace(/.*vitest run /, ""));
+  expect(steps).toEqual(["long", "a.test.ts", "b.test.ts c.test.ts", "new.test.ts", "d.test.ts"]);
+  expect(needs?.get(together.at(-1) ?? "")).toEqual(["install"]);
+});
+
+test("each slow test is in exactly one run", () => {
+  const slow = execFileSync("git", ["ls-files", "*.slow.test.ts", "*.isolated.test.ts"], { encoding: "utf8" });
+  const names = [...fullChecks(), ...weeklyChecks, ...plantedChecks].map(({ name }) => name);
+  expect(names.filter((name) => name.endsWith(".test.ts")).sort()).toEqual(slow.trim().split("\n").sort());
 });

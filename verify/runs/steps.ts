@@ -6,7 +6,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { sourceFlags } from "../../test/support/node-flags.ts";
-import type { Outcome } from "./record.ts";
+import type { Outcome } from "./times.ts";
 
 /**
  * A step is a command as a developer types it in the project's folder, so a failed step can be copied and repeated:

@@ -1,24 +1,27 @@
-import { parseArgs } from "node:util";
-import { readOptions, wholeNumber } from "../shared/options.ts";
-import { CheckRun } from "./check-run.ts";
+/** `times.json` says how long each check takes, in seconds beside two others on two cores, so that runs can start the longest first. */
+import { readFileSync, writeFileSync } from "node:fs";
 
-const help = `npm run verify -- times [--count N] [--save]
-
-Lists the slowest commands and test files, with the time of their last successful run.
-
---count   how many (30)
---save    also writes this machine's times to verify/runs/times.json, which new checkouts use`;
-
-const options = await readOptions(help, () => {
-  const { values } = parseArgs({
-    options: { count: { type: "string" }, save: { type: "boolean" }, help: { type: "boolean", short: "h" } },
-  });
-  return values.help ? undefined : { count: wholeNumber("--count", values.count, 30, 1), saves: values.save };
-});
-
-if (options !== undefined) {
-  const run = new CheckRun();
-  const slowest = run.checks.toReversed().slice(0, options.count);
-  console.log(`${run.table(slowest)}${run.estimate(slowest)}`);
-  if (options.saves) run.record.saveTimes(run.checks.map(({ name }) => name));
+/** How a command or a test file has ended. */
+export interface Outcome {
+  readonly name: string;
+  readonly hasPassed: boolean;
+  readonly seconds: number;
 }
+
+export type Times = Readonly<Record<string, number>>;
+
+export function readTimes(): Times {
+  return JSON.parse(readFileSync(FILE, "utf8"));
+}
+
+/** A check that has failed keeps its earlier time, because it may have stopped early, or hung. */
+export function saveTimes(outcomes: readonly Outcome[]): void {
+  const measured = outcomes
+    .filter(({ hasPassed }) => hasPassed)
+    .map(({ name, seconds }) => [name, Math.round(seconds)]);
+  const times = Object.entries({ ...readTimes(), ...Object.fromEntries(measured) });
+  times.sort(([first], [second]) => (first < second ? -1 : 1));
+  writeFileSync(FILE, `${JSON.stringify(Object.fromEntries(times), undefined, 2)}\n`);
+}
+
+const FILE = new URL("times.json", import.meta.url);

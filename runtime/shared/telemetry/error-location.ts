@@ -33,7 +33,7 @@ function isOfProgram(frame: string): boolean {
 
 /** The folder of hawser's sources or package as stacks show it; `undefined` in a program's own bundle, whose frames all have one file. */
 export function findOwnFolder(): string | undefined {
-  return /[^ (]+[/\\](?:runtime[/\\](?=telemetry[/\\])|dist[/\\](?=chunks[/\\]runtime-))/.exec(
+  return /[^ (]+[/\\](?:runtime[/\\](?=shared[/\\]telemetry[/\\])|dist[/\\](?=chunks[/\\]runtime-))/.exec(
     framesOf(new Error("here"))[0] ?? "",
   )?.[0];
 }

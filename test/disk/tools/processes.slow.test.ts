@@ -65,7 +65,7 @@ async function serve(variables: object) {
       ({ ok }) => ok || output.tail,
       () => output.tail,
     );
-  await expect.poll(isReady, { timeout: 90_000 }).toBe(true);
+  await expect.poll(isReady, { timeout: 60_000 }).toBe(true);
   const stop = async () => {
     child.kill("SIGTERM");
     expect(await ended).toMatchObject({ code: 0 });

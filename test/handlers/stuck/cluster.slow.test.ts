@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { someOf } from "../../support/effort.ts";
 import { startLoneEtcd } from "../../support/lone-etcd.ts";
 import { describeWithEtcd } from "../../support/real-etcd.ts";
 import { eventually } from "../../support/until.ts";
@@ -12,7 +13,7 @@ async function startCluster(hasOwnSnapshots: boolean): Promise<Stage> {
 }
 
 describeWithEtcd("three members", () => {
-  test.each([{ hasOwnSnapshots: false }, { hasOwnSnapshots: true }])(
+  test.each(someOf([{ hasOwnSnapshots: false }, { hasOwnSnapshots: true }]))(
     "with %o, all members skip a call that one was told to skip",
     async (options) => {
       const stage = await startCluster(options.hasOwnSnapshots);

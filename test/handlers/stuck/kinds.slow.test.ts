@@ -1,5 +1,7 @@
 /** A handler of each kind does not end. */
+
 import { expect, test } from "vitest";
+import { someOf } from "../../support/effort.ts";
 import { kinds } from "../hosts.ts";
 import { HANDLER_LINE, Stage } from "./stage.ts";
 
@@ -17,7 +19,9 @@ const inputs: Readonly<Record<string, object>> = {
   "migrations.2.up.sources": {},
 };
 
-test.each(kinds.filter(({ isLogged }) => isLogged))("$path is named, and the next start skips it", async (kind) => {
+const logged = kinds.filter(({ isLogged }) => isLogged);
+
+test.each(someOf(logged))("$path is named, and the next start skips it", async (kind) => {
   const { path } = kind;
   const stage = new Stage();
   const member = await stage.startSingle();
@@ -45,7 +49,7 @@ test.each(kinds.filter(({ isLogged }) => isLogged))("$path is named, and the nex
 
 const runsOutsideToo = ["versionChanged", "migrations.2.up.sources"];
 
-test.each(kinds.filter(({ path, isLogged }) => !isLogged || runsOutsideToo.includes(path)))(
+test.each(someOf(kinds.filter(({ path, isLogged }) => !isLogged || runsOutsideToo.includes(path))))(
   "outside of the log, $path fails alone",
   async ({ path, cause }) => {
     const stage = new Stage();

@@ -1,7 +1,9 @@
 /** Queries that stop their process, and innocent ones that are in flight when it stops. */
+
 import { existsSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
+import { someOf } from "../../support/effort.ts";
 import { startLoneEtcd } from "../../support/lone-etcd.ts";
 import { describeWithEtcd } from "../../support/real-etcd.ts";
 import { eventually, until } from "../../support/until.ts";
@@ -17,11 +19,13 @@ describe("one server", () => {
     return { stage, member: await stage.startSingle(options) };
   };
 
-  test.each([
-    { behaviour: "fillsOneArray", call: "query", stops: 1 },
-    { behaviour: "fillsOneArray", call: "watch", stops: 1 },
-    { behaviour: "crashes", call: "query", stops: 3 },
-  ] as const)("a $call that $behaviour is refused after $stops stops, until a clean restart", async (given) => {
+  test.each(
+    someOf([
+      { behaviour: "fillsOneArray", call: "query", stops: 1 },
+      { behaviour: "fillsOneArray", call: "watch", stops: 1 },
+      { behaviour: "crashes", call: "query", stops: 3 },
+    ] as const),
+  )("a $call that $behaviour is refused after $stops stops, until a clean restart", async (given) => {
     const { stage, member } = await start();
     const client = await stage.connect();
     stage.setFault({ ...QUERY, behaviour: given.behaviour });
@@ -65,10 +69,12 @@ describeWithEtcd("three members", () => {
     return { stage, client: await stage.connect({ sessionTimeoutMs: 30_000 }) };
   };
 
-  test.each([
-    { behaviour: "fillsOneArray", stops: 1 },
-    { behaviour: "waitsNatively", stops: 2 },
-  ] as const)("a query that $behaviour stops $stops leaders", async ({ behaviour, stops }) => {
+  test.each(
+    someOf([
+      { behaviour: "fillsOneArray", stops: 1 },
+      { behaviour: "waitsNatively", stops: 2 },
+    ] as const),
+  )("a query that $behaviour stops $stops leaders", async ({ behaviour, stops }) => {
     const { stage, client } = await start();
     stage.setFault({ ...QUERY, behaviour });
     await expect(client.query(ASK)).rejects.toThrow(REFUSAL);

@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { cpSync, lstatSync, readdirSync, rmSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
+import { someOf } from "../../support/effort.ts";
 import { runHawser } from "../../support/run-hawser.ts";
 import { eventually, until } from "../../support/until.ts";
 import { COMMAND, HANDLER_LINE, longKey, QUERY, refusalIn, Stage } from "./stage.ts";
@@ -167,7 +168,7 @@ test("with an open inspector port, an endless query fails and an endless command
   expect(await member.run("endless")).toMatchObject(refusalIn(index));
 });
 
-test.each([COMMAND, QUERY])("$path is only named while it waits at a breakpoint", async (fault) => {
+test.each(someOf([COMMAND, QUERY]))("$path is only named while it waits at a breakpoint", async (fault) => {
   const stage = new Stage();
   const member = await stage.startSingle({ isDebugged: true });
   const client = await stage.connect();
@@ -187,7 +188,7 @@ test.each([COMMAND, QUERY])("$path is only named while it waits at a breakpoint"
   expect(await answer).toMatchObject({ text: "done" });
 });
 
-test.each(["sleeps", "waitsNatively"] as const)("a handler that %s is named", async (behaviour) => {
+test.each(someOf(["sleeps", "waitsNatively"] as const))("a handler that %s is named", async (behaviour) => {
   const stage = new Stage();
   const member = await stage.startSingle();
   stage.setFault({ ...COMMAND, behaviour });
@@ -198,20 +199,25 @@ test.each(["sleeps", "waitsNatively"] as const)("a handler that %s is named", as
   );
 });
 
-test.each(["loops", "backtracks", "allocates"] as const)("a query or watch that %s fails alone", async (behaviour) => {
-  const stage = new Stage();
-  const handlerCpuMsMax = behaviour === "allocates" ? 60_000 : 300;
-  const member = await stage.startSingle({ heapMiB: 256, settings: { handlerCpuMsMax } });
-  const client = await stage.connect();
-  stage.setFault({ ...QUERY, behaviour });
-  await expect(client.query({ type: "Ask" })).rejects.toThrow("queries.Ask did not end");
-  expect(JSON.stringify(await member.logged("stateMachineError"))).toMatch(HANDLER_LINE);
-  await expect(client.watch({ type: "Ask" })[Symbol.asyncIterator]().next()).rejects.toThrow("queries.Ask did not end");
-  await client.submit(fill(1));
-  expect(await client.query({ type: "Count" })).toMatchObject({ items: 1 });
-  await member.stop();
-  expect(member.child.errors).toBe("");
-});
+test.each(someOf(["loops", "backtracks", "allocates"] as const))(
+  "a query or watch that %s fails alone",
+  async (behaviour) => {
+    const stage = new Stage();
+    const handlerCpuMsMax = behaviour === "allocates" ? 60_000 : 300;
+    const member = await stage.startSingle({ heapMiB: 256, settings: { handlerCpuMsMax } });
+    const client = await stage.connect();
+    stage.setFault({ ...QUERY, behaviour });
+    await expect(client.query({ type: "Ask" })).rejects.toThrow("queries.Ask did not end");
+    expect(JSON.stringify(await member.logged("stateMachineError"))).toMatch(HANDLER_LINE);
+    await expect(client.watch({ type: "Ask" })[Symbol.asyncIterator]().next()).rejects.toThrow(
+      "queries.Ask did not end",
+    );
+    await client.submit(fill(1));
+    expect(await client.query({ type: "Count" })).toMatchObject({ items: 1 });
+    await member.stop();
+    expect(member.child.errors).toBe("");
+  },
+);
 
 test("no interruption is lost while the heap is so small that the probe measures it", async () => {
   const stage = new Stage();

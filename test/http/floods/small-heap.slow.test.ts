@@ -2,6 +2,7 @@ import { connect as connectTcp } from "node:net";
 import { connect } from "hawser/client";
 import { webSocket } from "hawser/transport/websocket";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { someOf } from "../../support/effort.ts";
 import { TcpProxy } from "../../support/proxy.ts";
 import { Http2Caller } from "../http2-stage.ts";
 import { as, outcomes, post } from "../stage.ts";
@@ -25,17 +26,19 @@ function sendUnreadByHttp2({ http2, ca }: Places, method: string, path: string, 
 
 describe("a caller that does not read is limited, and others are served", () => {
   const WATCH = `/watch/Read?length=${LENGTH}`;
-  test.each<[string, (at: Places) => unknown]>([
-    // A connection holds one answer at a time, and only after the kernel's buffers are full.
-    ["pipelined queries", (at) => times(120, () => sendUnread(at.http1, "POST /queries/Read", 40, BODY))],
-    ["pipelined commands", (at) => times(120, () => sendUnread(at.http1, "POST /commands/Print", 40, BODY))],
-    ["pipelined queries by handle", (at) => times(50, () => sendUnread(at.handle, "POST /queries/Read", 16, BODY))],
-    ["pipelined watches by handle", (at) => times(50, () => sendUnread(at.handle, `GET ${WATCH}`, 16))],
-    ["queries over HTTP/2", (at) => sendUnreadByHttp2(at, "POST", "/queries/Read", 800)],
-    ["watches over HTTP/2", (at) => sendUnreadByHttp2(at, "GET", WATCH, 800)],
-    ["queries by fetch", (at) => times(20, () => sendUnread(at.fetch, "POST /queries/Read", 40, BODY))],
-    ["watches by fetch", (at) => times(20, () => sendUnread(at.fetch, `GET ${WATCH}`, 40))],
-  ])("%s", async (_, flood) => {
+  test.each(
+    someOf<[string, (at: Places) => unknown]>([
+      // A connection holds one answer at a time, and only after the kernel's buffers are full.
+      ["pipelined queries", (at) => times(120, () => sendUnread(at.http1, "POST /queries/Read", 40, BODY))],
+      ["pipelined commands", (at) => times(120, () => sendUnread(at.http1, "POST /commands/Print", 40, BODY))],
+      ["pipelined queries by handle", (at) => times(50, () => sendUnread(at.handle, "POST /queries/Read", 16, BODY))],
+      ["pipelined watches by handle", (at) => times(50, () => sendUnread(at.handle, `GET ${WATCH}`, 16))],
+      ["queries over HTTP/2", (at) => sendUnreadByHttp2(at, "POST", "/queries/Read", 800)],
+      ["watches over HTTP/2", (at) => sendUnreadByHttp2(at, "GET", WATCH, 800)],
+      ["queries by fetch", (at) => times(20, () => sendUnread(at.fetch, "POST /queries/Read", 40, BODY))],
+      ["watches by fetch", (at) => times(20, () => sendUnread(at.fetch, `GET ${WATCH}`, 40))],
+    ]),
+  )("%s", async (_, flood) => {
     const { at, metric, expectLimited } = await startLibrary({ httpCallTimeoutMs: 5_000 });
     flood(at);
     await expectLimited("httpAnswersBytesMax", 1_000);
@@ -68,18 +71,20 @@ describe("a caller that does not read is limited, and others are served", () => 
     for (const client of clients) times(queryCount, () => client.query({ type: "Read", length }).catch(() => {}));
   }
 
-  test.each(["zmtp", "webSocket", "zeromq"] as const)("a burst of queries over %s", async (way) => {
+  test.each(someOf(["zmtp", "webSocket", "zeromq"] as const))("a burst of queries over %s", async (way) => {
     const { at, expectLimited } = await startLibrary();
     await floodSessions(at[way], 1, 2_000, LENGTH);
     await expectLimited("connectionQueueBytesMax");
   });
 
   // libzmq takes 256 frames of each connection before the server's own queue begins.
-  test.each([
-    ["zmtp", 500],
-    ["webSocket", 500],
-    ["zeromq", 750],
-  ] as const)("many connections over %s, each within its limit", async (way, queryCount) => {
+  test.each(
+    someOf([
+      ["zmtp", 500],
+      ["webSocket", 500],
+      ["zeromq", 750],
+    ] as const),
+  )("many connections over %s, each within its limit", async (way, queryCount) => {
     const { at, expectLimited } = await startLibrary({ callerBacklogBytesMax: 16 * 2 ** 20 });
     await floodSessions(at[way], 12, queryCount, 30_000);
     await expectLimited("backlogBytesMax");

@@ -5,11 +5,7 @@ import type { ReplicatedState } from "../../../runtime/protocol/replicated/repli
 import { check } from "../violation.ts";
 
 /** Checks invariants 1 to 3 of `Dispatcher` after a member's step. `DecisionChecks` has the fourth. */
-export function checkDispatcher(
-  core: MemberCore,
-  { jobs: work }: ReplicatedState,
-  effects: readonly MemberEffect[],
-): void {
+export function checkDispatcher(core: MemberCore, { jobs }: ReplicatedState, effects: readonly MemberEffect[]): void {
   if (core.phase !== "serving") return;
   const lost = core.endpoint?.lostJobs() ?? [];
   check(lost.length === 0, "dispatcher invariants", () => `job ${lost[0]} has no lease, and is in no queue`);
@@ -18,7 +14,7 @@ export function checkDispatcher(
     for (const item of effect.message.type === "Batch" ? effect.message.items : [effect.message]) {
       // A notice has no payload.
       if (item.type !== "WorkRequest" || item.payload.length === 0) continue;
-      const job = work.get(item.workId);
+      const job = jobs.get(item.workId);
       const isLogged = job !== undefined && isRunning(job) && job.begun === item.attempt;
       check(
         isLogged,

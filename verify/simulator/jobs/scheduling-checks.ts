@@ -62,15 +62,15 @@ export class SchedulingChecks {
    * Checks the order of started jobs against the leader's own state. Jobs that have lost an attempt are left out,
    * because they wait for a suitable worker.
    */
-  appends({ replicated: { jobs: work }, memberId }: MemberProcess, { decisions, epoch }: LogEntry): void {
+  appends({ replicated: { jobs }, memberId }: MemberProcess, { decisions, epoch }: LogEntry): void {
     const chosen = new Set(decisions?.begins.flatMap(({ workIds }) => workIds));
     if (chosen.size === 0) return;
-    const left = [...work.jobs()].filter(
+    const left = [...jobs.jobs()].filter(
       ({ workId, capability, stage, lost }) =>
-        stage === "Waiting" && lost === 0 && !chosen.has(workId) && !work.paused.has(capability),
+        stage === "Waiting" && lost === 0 && !chosen.has(workId) && !jobs.paused.has(capability),
     );
     for (const { sessionId, isGateway, workIds } of decisions?.begins ?? []) {
-      for (const job of workIds.map((workId) => work.get(workId) as Job)) {
+      for (const job of workIds.map((workId) => jobs.get(workId) as Job)) {
         const passed = left.find((other) => other.capability === job.capability && isBefore(other, job));
         check(passed === undefined, "job order", () => `${memberId} begins job ${job.workId} before ${passed?.workId}`);
         if (!isGateway) this.#chose(`${epoch} ${sessionId}`, job, left);

@@ -1,8 +1,13 @@
-name: Nightly
+name: Long runs
 
 on:
   schedule:
     - cron: "17 2 * * *"
+    - cron: "17 5 * * 0"
+  push:
+    branches: [main]
+    # The oracles, and the bugs that are planted for them.
+    paths: ["verify/**", "test/calls/languages/**", "cli/conform/calls/**"]
   workflow_dispatch:
 
 permissions:
@@ -10,15 +15,14 @@ permissions:
 
 jobs:
   verify:
-    name: ${{ matrix.name }}
+    name: ${{ matrix.arguments }}
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - name: full run
-            arguments: night
-          - name: search
-            arguments: search --minutes 60
+        arguments: >-
+          ${{ fromJSON(github.event_name == 'push' && '["planted"]'
+          || github.event.schedule == '17 5 * * 0' && '["weekly"]'
+          || '["full", "search --minutes 60"]') }}
     runs-on: ubuntu-latest
     # The tests use Debian's Chromium and cross compilers. Some mount small disks, and some capture packets.
     container:
@@ -44,7 +48,7 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: findings of the ${{ matrix.name }}
+          name: findings of ${{ matrix.arguments }}
           if-no-files-found: ignore
           path: |
             verify/fuzz/findings
