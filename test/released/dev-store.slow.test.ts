@@ -19,7 +19,7 @@ describeWithReleasedSources(release050, "a store that a kill of hawser dev 0.5.0
     await project.call("commands/Add", { item: "plums", count: 7 });
     await dev.end();
     project.install(root);
-    // The steps of UPGRADING.md. The stored program still has what they remove.
+    // The steps of CHANGELOG.md. The stored program still has what they remove.
     project.edit("src/server.ts", 'defaults: { adminLocalOnly: "true" },', "");
     project.edit("src/app.ts", '"GET /apples"', '"public GET /apples"');
     return project;

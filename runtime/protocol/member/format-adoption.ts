@@ -198,7 +198,7 @@ export class FormatAdoption {
   }
 }
 
-export const ROLLBACK_ADVICE: string = `A log never goes back to an earlier format: for an older hawser, restore the backup before-log-format-${newestLogFormat}, as UPGRADING.md says`;
+export const ROLLBACK_ADVICE: string = `A log never goes back to an earlier format: for an older hawser, restore the backup before-log-format-${newestLogFormat}, as CHANGELOG.md says`;
 
 const START_FIRST_ADVICE =
   "Start the active version with this hawser first, or use the hawser that has written the log";

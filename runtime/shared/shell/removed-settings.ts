@@ -14,7 +14,7 @@ export const REMOVED_SETTINGS: readonly RemovedSetting[] = [
     options: ["legacy", "httpLegacy"],
     advice:
       "leave it out once your callers are ready. In place of no-batches, forbid /commands/batch in your proxy. " +
-      "UPGRADING.md has the step for each other value",
+      "CHANGELOG.md has the step for each other value",
   },
   {
     variable: "BACKUP_REUSE_SNAPSHOT",
