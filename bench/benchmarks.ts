@@ -7,9 +7,9 @@ import { type GrpcMeasurements, grpc } from "./show/grpc.ts";
 import { type KeysMeasurements, keys } from "./show/keys.ts";
 import { type LanguagesMeasurements, languages } from "./show/languages.ts";
 import { type LedgerMeasurements, ledger } from "./show/ledger.ts";
+import { type QuotaMeasurements, quotas } from "./show/quotas.ts";
 import { type ReadsMeasurements, reads } from "./show/reads.ts";
 import { type SessionsMeasurements, sessions } from "./show/sessions.ts";
-import { type QuotaMeasurements, shares } from "./show/shares.ts";
 import type { Show } from "./show/show.ts";
 import { type SnapshotsMeasurements, snapshots } from "./show/snapshots.ts";
 import { type StartMeasurements, start } from "./show/start.ts";
@@ -37,7 +37,7 @@ export interface Measurements {
   readonly transport: TransportMeasurements;
   readonly sessions: SessionsMeasurements;
   readonly watchers: WatchersMeasurements;
-  readonly shares: QuotaMeasurements;
+  readonly quotas: QuotaMeasurements;
   readonly reads: ReadsMeasurements;
   readonly keys: KeysMeasurements;
   readonly tables: TablesMeasurements;
@@ -71,7 +71,7 @@ export const benchmarks: { readonly [Each in Name]: Benchmark<Measurements[Each]
   transport: { show: transport },
   sessions: { show: sessions, runsBuild: true },
   watchers: { show: watchers, runsBuild: true },
-  shares: { show: shares, runsBuild: true },
+  quotas: { show: quotas, runsBuild: true },
   reads: { show: reads, runsBuild: true },
   keys: { show: keys, runsBuild: true },
   tables: { show: tables },

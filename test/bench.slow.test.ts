@@ -35,7 +35,7 @@ describe("bench/figures.json", () => {
 
   test("decides what the pages show", () => {
     const other = { ...recording, figures: { codegen: { ...CODEGEN, elapsedMs: 123_456 } } };
-    expect(pagesOf(root, other).get("bench/README.md")).toContain("| 123,456 |");
+    expect(pagesOf(root, other).get("bench/TABLES.md")).toContain("| 123,456 |");
   });
 });
 

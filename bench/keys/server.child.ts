@@ -1,7 +1,7 @@
 /** Runs a service with the default limits: `server.child.ts DIRECTORY`. A token is the name of its user. */
 import { startService } from "hawser";
-import { api } from "../shares/generated/http.ts";
-import { tally, user } from "../shares/tally.ts";
+import { api } from "../quotas/generated/http.ts";
+import { tally, user } from "../quotas/tally.ts";
 import { answerRequests } from "../transport/requests.ts";
 
 export type Reading = Readonly<Record<"atMs" | "cpuUs" | "commands" | "refusals" | "keyBytes", number>>;

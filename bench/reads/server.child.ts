@@ -5,8 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { httpApi } from "hawser/http";
 import { startServer } from "hawser/server";
 import { etcdEngine } from "hawser/server/etcd";
-import { api } from "../shares/generated/http.ts";
-import { tally, user } from "../shares/tally.ts";
+import { api } from "../quotas/generated/http.ts";
+import { tally, user } from "../quotas/tally.ts";
 import { answerRequests } from "../transport/requests.ts";
 
 const [, , memberId = "", membersJson = "", endpoint = "", answerer] = process.argv;

@@ -23,6 +23,7 @@ export function pagesOf(root: string, recording: Recording): ReadonlyMap<string,
   const pages = new Map([
     filled("README.md", { headline: headline(recording) }),
     filled("bench/README.md", benchParts(recording)),
+    ["bench/TABLES.md", tablesPage(recording)],
     filled("docs/operating/growth.md", { growth: growth(recording), ledger: ledgers(recording) }),
   ]);
   const { stores } = recording.figures;
@@ -64,8 +65,15 @@ function benchParts(recording: Recording): Parts {
     ...Object.fromEntries(FIRST.map((name) => [`${name}-result`, shown(figures, name, "result")])),
     chart: figures.stores === undefined ? MISSING : `![${storesChart(figures.stores).title}](${CHART})`,
     others: table(["benchmark", "result"], rows, 2),
-    ...Object.fromEntries(names.map((name) => [name, shown(figures, name, "details")])),
   };
+}
+
+function tablesPage(recording: Recording): string {
+  const sections = names.map(
+    (name) => `## ${name}\n\n[Method](README.md#${name}).\n\n${shown(recording.figures, name, "details")}\n`,
+  );
+  const source = `\`npm run bench -- pages\` writes this page from \`figures.json\`, which was measured on ${machineText(recording)}.`;
+  return [`# All figures of the benchmarks\n\n${source}\n`, ...sections].join("\n");
 }
 
 function commitTable({ commits }: Recording): string {

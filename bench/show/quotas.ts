@@ -15,7 +15,7 @@ export interface TenantMeasurements {
   readonly greedyRefusedPerSecond: number;
 }
 
-export const shares: Show<QuotaMeasurements> = {
+export const quotas: Show<QuotaMeasurements> = {
   result: ({ http, webSocket }) =>
     `beside a greedy tenant, the p99 of a modest one is ${growth(http)} times as long over HTTP, and ${growth(webSocket)} times over WebSocket`,
   details(measurements) {

@@ -1,13 +1,13 @@
-/** `npm run bench -- shares` measures what a greedy tenant costs a modest one. See bench/README.md. */
+/** `npm run bench -- quotas` measures what a greedy tenant costs a modest one. See bench/README.md. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { median } from "./measure.ts";
 import { readOptions } from "./options.ts";
+import type { RequestToServer, ServerAnswers, TenantAnswers, TenantRequest, TenantTurn } from "./quotas/requests.ts";
 import { progress, report } from "./report.ts";
-import type { RequestToServer, ServerAnswers, TenantAnswers, TenantRequest, TenantTurn } from "./shares/requests.ts";
-import type { TenantMeasurements, TransportName } from "./show/shares.ts";
+import type { TenantMeasurements, TransportName } from "./show/quotas.ts";
 import { killPeersAtExit, Peer } from "./transport/process.ts";
 
 const options = readOptions();
@@ -17,13 +17,13 @@ const directory = mkdtempSync(join(tmpdir(), "hawser-bench-"));
 killPeersAtExit();
 process.on("exit", () => rmSync(directory, { recursive: true, force: true }));
 
-const server = await Peer.start<RequestToServer, ServerAnswers>("../shares/server.child.ts", directory);
+const server = await Peer.start<RequestToServer, ServerAnswers>("../quotas/server.child.ts", directory);
 const httpPort = await server.ask({ kind: "httpPort" });
 const startTenant = (name: string) =>
-  Peer.start<TenantRequest, TenantAnswers>("../shares/tenant.child.ts", name, server.port, httpPort);
+  Peer.start<TenantRequest, TenantAnswers>("../quotas/tenant.child.ts", name, server.port, httpPort);
 const [modest, greedy] = [await startTenant("modest"), await startTenant("greedy")];
 
-report("shares", { http: await measure("http"), webSocket: await measure("webSocket") });
+report("quotas", { http: await measure("http"), webSocket: await measure("webSocket") });
 process.exit();
 
 async function measure(transport: TransportName): Promise<TenantMeasurements> {

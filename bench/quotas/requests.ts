@@ -1,4 +1,4 @@
-import type { TransportName } from "../show/shares.ts";
+import type { TransportName } from "../show/quotas.ts";
 
 /** A tenant sends commands from `begin` until `end`. */
 export type TenantRequest = { readonly kind: "begin"; readonly transport: TransportName } | { readonly kind: "end" };

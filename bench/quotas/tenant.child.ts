@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { connect, isRequestError } from "hawser/client";
 import { webSocket } from "hawser/transport/websocket";
 import { percentile } from "../measure.ts";
-import type { TransportName } from "../show/shares.ts";
+import type { TransportName } from "../show/quotas.ts";
 import { answerRequests } from "../transport/requests.ts";
 import { clientCodec } from "./generated/codec.ts";
 import type { TenantRequest, TenantTurn } from "./requests.ts";

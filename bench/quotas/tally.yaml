@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../schema/meta-schema.json
 protocol: tally
-doc: A counter for each tenant, for the benchmarks of shares and reads.
+doc: A counter for each tenant, for the benchmarks of quotas and reads.
 
 versions:
   1: { status: draft, packing: byte, doc: "The only version." }
