@@ -23,7 +23,7 @@ test("no line of its code is cut off at GitHub's width", () => {
 });
 
 test("it shows the files that it runs as they are", () => {
-  for (const name of ["ping/ping.yaml", "ping/ping.ts", "echo/echo.ts"])
+  for (const name of ["ping/ping.yaml", "ping/server.ts", "ping/client.py", "echo/echo.ts"])
     expect(read("README.md")).toContain(`\n${read(`examples/${name}`)}\`\`\``);
 });
 
@@ -42,7 +42,7 @@ test.each(["README.md", "docs/tutorials/changing-the-protocol.md"])(
   },
 );
 
-test("its commands change the protocol, call a server, test a codec, and begin a project that serves", async () => {
+test("its commands call across languages, change the protocol, call a server, test a codec, and begin a project that serves", async () => {
   const folder = newDirectory();
   copyClone(join(folder, "hawser"));
   const free = { ADDRESS: `tcp://127.0.0.1:${await freePort()}`, ADMIN_ADDRESS: "http://127.0.0.1:0" };
@@ -53,6 +53,7 @@ test("its commands change the protocol, call a server, test a codec, and begin a
     replace: {
       "npm ci && npm start": "npm run build",
       "npm test": "true",
+      "7100": `${await freePort()}`,
       "  8: {": `  ${newestVersion + 1}: {`,
       "since: 8": `since: ${newestVersion + 1}`,
     },

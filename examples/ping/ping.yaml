@@ -1,5 +1,7 @@
 protocol: ping
-frame: { version: u8, tag: u8 }
+frame: { header: { length: length<u16>, id: u16, kind: tag<u8> } }
 messages:
-  client:
-    Ping: { tag: 1, fields: { id: u32, text: string<u8> } }
+  request: { Ping: { tag: 1, fields: { text: string<u8> } } }
+  response: { Pong: { tag: 1, fields: { text: string<u8> } } }
+flows:
+  ping: { ask: Ping, answer: [Pong], match: id }

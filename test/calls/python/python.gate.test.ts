@@ -27,7 +27,13 @@ describe.skipIf(isPythonMissing())("Python's calls (needs python3)", { timeout: 
     );
     const tools = await pythonTools();
     const ruff = [join(tools, "bin/ruff"), "check", "--quiet", "--no-cache", "--config", RUFF_CONFIG];
-    for (const folder of ["test/calls/python", "bench/calls/python", "examples/python-client", "examples/zeromq"]) {
+    for (const folder of [
+      "test/calls/python",
+      "bench/calls/python",
+      "examples/ping",
+      "examples/python-client",
+      "examples/zeromq",
+    ]) {
       const cwd = join(root, folder);
       expect(await outputOf([...ruff, ...globSync("*.py", { cwd })], cwd)).toBe("");
     }
@@ -38,8 +44,8 @@ describe.skipIf(isPythonMissing())("Python's calls (needs python3)", { timeout: 
       join(root, path),
     );
     expect(await outputOf([...mypy, ".", ...programs], out, { PYTHONPATH: tools })).toBe("");
-    const example = join(root, "examples/python-client");
-    expect(await outputOf([...mypy, "client.py"], example, { PYTHONPATH: tools })).toBe("");
+    for (const example of ["examples/ping", "examples/python-client"])
+      expect(await outputOf([...mypy, "client.py"], join(root, example), { PYTHONPATH: tools })).toBe("");
   });
 
   test("refuse a package that would hide a module of theirs", async () => {
