@@ -24,7 +24,7 @@ export function pagesOf(root: string, recording: Recording): ReadonlyMap<string,
     filled("README.md", { headline: headline(recording) }),
     filled("bench/README.md", benchParts(recording)),
     ["bench/TABLES.md", tablesPage(recording)],
-    filled("docs/operating/growth.md", { growth: growth(recording), ledger: ledgers(recording) }),
+    filled("docs/operating/capacity.md", { growth: growth(recording), ledger: ledgers(recording) }),
   ]);
   const { stores } = recording.figures;
   if (stores !== undefined)

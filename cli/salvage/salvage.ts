@@ -7,7 +7,7 @@ export const salvageCommand: Command = {
   summary: "save what is readable of a damaged store, and list what is lost",
   usage: `Writes a backup with everything that is readable in the last snapshot of a stopped server, and lists what the backup
 lacks. Damaged rows are taken from their indexes where possible. The command changes nothing in the store.
-Prefer a continuous backup or another member, if you have one. docs/operating/damaged-state.md is the guide.
+Prefer a continuous backup or another member, if you have one. The guide is in docs/operating/problems.md.
 
 Usage:
   hawser salvage DIR|SNAPSHOTS --out FILE

@@ -60,6 +60,17 @@ Options:
   --at TIME|ENTRY     for an archive: an earlier state. With --accept-end and --chain NAME, as in hawser restore
 ${stateUsage}
 
+Besides what an export writes, an import of CSV reads:
+  integers  001234, 1 234 or 1,234.00, but not 1.23E+18, which a spreadsheet has rounded
+  floats    1.5E-07, NaN, Infinity, and 1,5 unless commas separate the cells
+  booleans  TRUE, 1, yes, and such words of other languages
+  times     ISO 8601 with an offset, such as 2026-01-31 10:30+01, or a number in the field's unit
+  enums     in_progress or In Progress for InProgress, and former names
+  bytes     hexadecimal digits, also after \\x
+  lists     JSON, like maps, records and unions, or {a,"b c"}
+An empty cell is no value in an optional field, and an empty text in a required text. Elsewhere it is refused.
+An optional text that is empty is written as ' for spreadsheets, and as "" with --raw.
+
 Exit codes: 0 done; 1 a row was refused, or there was none to delete; 2 the command could not run, or was cut off.
 
 Examples:

@@ -18,7 +18,7 @@ test("the request of the Prometheus in docs/operating/monitoring.md is answered"
 });
 
 test("the pages on the endpoint have the numbers of the limits", () => {
-  const prose = [text, read("operating/security"), read("reference/admin-endpoint")].join(" ").replace(/\s+/g, " ");
+  const prose = [text, read("operating/security"), read("reference/metrics")].join(" ").replace(/\s+/g, " ");
   const { adminTokenCharactersMin, adminTokenCharactersMax } = limits;
   for (const said of [
     `all but \`limits.adminReadyLagEntriesMax\` (${limits.adminReadyLagEntriesMax}) of the committed entries`,

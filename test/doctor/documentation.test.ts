@@ -3,11 +3,12 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findingCodes } from "../../cli/doctor/index.ts";
 
-/** Every finding of the doctor is explained, and a test causes it. */
-test("docs/operating/connection-problems.md explains every finding, and no other", () => {
+/** Every finding of the doctor is listed, and a test causes it. */
+test("docs/operating/connection-problems.md lists every finding, and no other", () => {
   const document = readFileSync(join(import.meta.dirname, "../../docs/operating/connection-problems.md"), "utf8");
-  const explained = [...document.slice(document.indexOf("## Findings of the doctor")).matchAll(/^\| `([a-z-]+)` \|/gm)];
-  expect(explained.map(([, code]) => code).sort()).toEqual([...findingCodes].sort());
+  const rows = document.slice(document.indexOf("## Findings of the doctor")).match(/^\| [a-z ]+ \| `.*/gm) ?? [];
+  const listed = [...rows.join().matchAll(/`([a-z-]+)`/g)];
+  expect(listed.map(([, code]) => code).sort()).toEqual([...findingCodes].sort());
 });
 
 test("every finding is found in a test", () => {

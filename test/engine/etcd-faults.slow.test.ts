@@ -15,7 +15,7 @@ import {
 } from "./etcd-members.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
 
-// Tests the behaviour when etcd fails: each row of the tables in docs/operating/etcd-failures.md.
+// Tests the behaviour when etcd fails: each case under "When etcd fails" in docs/operating/etcd.md.
 
 describeWithEtcd("when etcd fails", () => {
   test("one endpoint of three is dead: the others are asked", async () => {

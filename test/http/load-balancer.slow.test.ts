@@ -16,8 +16,9 @@ import { writeSecret } from "../support/secret-file.ts";
 import { post } from "./stage.ts";
 
 /** Runs the settings and the HAProxy of the manual, without TLS. */
-const page = readFileSync(join(import.meta.dirname, "../../docs/operating/load-balancer.md"), "utf8");
-const [settingLines = "", configuration = ""] = [...page.matchAll(/```\w+\n(.*?)\n```/gs)].map(([, text]) => text);
+const page = readFileSync(join(import.meta.dirname, "../../docs/operating/cluster.md"), "utf8");
+const section = page.slice(page.indexOf("## Behind a load balancer"));
+const [settingLines = "", configuration = ""] = [...section.matchAll(/```\w+\n(.*?)\n```/gs)].map(([, text]) => text);
 const haproxy = ["haproxy", "/usr/sbin/haproxy"].find((path) => spawnSync(path, ["-v"]).status === 0);
 const ann = { authorization: `Bearer ${"a".repeat(16)}` };
 

@@ -9,17 +9,17 @@ import { HistoryCompaction } from "../../runtime/storage/engine/etcd/snapshots/h
 import { describeWithEtcd, enableUsers, startEtcd } from "../support/real-etcd.ts";
 import { root } from "../support/run-program.ts";
 
-/** Sizes and times are those of the pages divided by these numbers, so that a busy machine reaches the rate too. */
+/** Sizes and times are those of the page divided by these numbers, so that a busy machine reaches the rate too. */
 const [SIZE_SCALE, TIME_SCALE] = [32, 6];
 const FLAGS = /--quota-backend-bytes (\d+) --auto-compaction-retention (\d+)s/;
-const pageOf = (name: string) => readFileSync(join(root, `docs/operating/${name}.md`), "utf8");
-const [flags, quota, retentionSeconds] = FLAGS.exec(pageOf("etcd")) ?? [];
-const bytesPerMs = (TIME_SCALE / SIZE_SCALE) * 1_000 * Number(/holds \*\*(\d+) MB a second/.exec(pageOf("etcd"))?.[1]);
+const page = readFileSync(join(root, "docs/operating/etcd.md"), "utf8");
+const [flags, quota, retentionSeconds] = FLAGS.exec(page) ?? [];
+const bytesPerMs = (TIME_SCALE / SIZE_SCALE) * 1_000 * Number(/holds \*\*(\d+) MB a second/.exec(page)?.[1]);
 const quotaBytes = Math.floor(Number(quota) / SIZE_SCALE);
 const command = Buffer.alloc(40_000, "x");
 
-test("both pages start etcd with the same quota and retention", () => {
-  expect(pageOf("cluster")).toContain(flags);
+test("the first members and a later one start with the same quota and retention", () => {
+  expect(page.match(new RegExp(FLAGS, "g"))).toEqual([flags, flags]);
 });
 
 describeWithEtcd("a server that may not compact etcd", () => {

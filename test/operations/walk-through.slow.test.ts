@@ -20,22 +20,22 @@ const STORY = [
   "one-machine: Deploy under systemd",
   "backups: Back up",
   "backups: Restore",
-  "cluster: Certificates",
-  "cluster: Start etcd",
+  "etcd: Certificates",
+  "etcd: Start etcd",
   "security: Keys",
   "cluster: Start the servers",
-  "members: Restart the servers",
+  "cluster: Restart the servers",
   "etcd: Monitor etcd",
   "etcd: Upgrade or restart etcd",
   "etcd: Replace or add a member",
-  "members: Replace a server",
+  "cluster: Replace a server",
   "etcd: Back up etcd",
-  "recovery: Restore etcd",
-  "etcd-failures: When etcd is full",
-  "etcd-failures: When a certificate is not valid",
+  "etcd: Restore etcd",
+  "etcd: When etcd is full",
+  "etcd: When a certificate is not valid",
 ];
 
-const sections = ["one-machine", "backups", "security", "cluster", "members", "etcd", "etcd-failures", "recovery"]
+const sections = ["one-machine", "backups", "security", "cluster", "etcd"]
   .flatMap((page) =>
     readFileSync(join(root, `docs/operating/${page}.md`), "utf8")
       .split(/^## /m)
@@ -114,13 +114,13 @@ describe.skipIf(missing.length > 0)("the pages on operations", () => {
   /** Conditions before the commands of a section. */
   const before: Readonly<Record<string, () => Promise<void>>> = {
     "backups: Restore": async () => expect(await overHttp("10.0.0.1", "commands/Add", 1_000)).toBe(1_005),
-    "cluster: Certificates": async () => expect(await overHttp("10.0.0.1", "commands/Add", 2)).toBe(7),
+    "etcd: Certificates": async () => expect(await overHttp("10.0.0.1", "commands/Add", 2)).toBe(7),
     "etcd: Back up etcd": async () => void (await overHttp("10.0.0.1", "commands/Add", 10)),
-    "recovery: Restore etcd": async () => {
+    "etcd: Restore etcd": async () => {
       await ledger?.close();
       ledger = undefined;
     },
-    "etcd-failures: When etcd is full": async () => {
+    "etcd: When etcd is full": async () => {
       const fill = 'for at in $(seq 200); do head -c 1000000 /dev/zero | tr "\\\\0" x | etcdctl put filler; done';
       await expect(machines.run(fill)).rejects.toThrow("database space exceeded");
       expect(await machines.run("etcdctl alarm list")).toContain("NOSPACE");
@@ -137,11 +137,11 @@ describe.skipIf(missing.length > 0)("the pages on operations", () => {
       ledger = await startLedger();
     },
     "etcd: Back up etcd": async () => expect(await overHttp("10.0.0.2", "commands/Add", 100)).toBe(117),
-    "recovery: Restore etcd": async () => {
+    "etcd: Restore etcd": async () => {
       expect(await overHttp("10.0.0.4", "queries/Read")).toBe(17);
       ledger = await startLedger();
     },
-    "etcd-failures: When etcd is full": async () => {
+    "etcd: When etcd is full": async () => {
       expect(await machines.run("etcdctl alarm list")).not.toContain("NOSPACE");
     },
   };

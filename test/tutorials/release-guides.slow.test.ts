@@ -1,4 +1,4 @@
-/** The guide to releases, its reference and the recipe of a backfill, with the code that they show. */
+/** The guide to releases, its reference and the recipes that need a release, with the code that they show. */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -16,6 +16,10 @@ function blocksOf(page: string, heading: string): readonly string[] {
   return [...text.slice(text.indexOf(`# ${heading}\n`)).matchAll(/^```.*\n([\s\S]*?)^```/gm)].map(
     ([, code = ""]) => code,
   );
+}
+
+function recipe(path: string): string {
+  return readFileSync(join(root, "examples/recipes", path), "utf8");
 }
 
 /** Releases the next schema, checks the types of a program, and loads it. */
@@ -79,7 +83,8 @@ test("the reference's new key moves the rows, and back if the loss of the ids is
 });
 
 test("the migration of the totals counts each existing order once", async () => {
-  const [schema = "", program = "", handlers = ""] = blocksOf("services/totals.md", "Totals");
+  const [schema, program] = [recipe("totals/schema.yaml"), recipe("totals/sales.ts")];
+  const [, handlers] = /^ \* `(migrations: .*,)`$/m.exec(program) ?? [];
   const project = await Project.released(schema.replace(/^ {2}totals:.*\n/m, ""));
   const withMigration = program.replace("service({", `service({ ${handlers}`);
   const { sales } = await releaseWith(project, `${schema}migrations: { sumOrders: orders }\n`, withMigration);
@@ -89,7 +94,7 @@ test("the migration of the totals counts each existing order once", async () => 
 });
 
 async function backfill() {
-  const [schema = "", program = ""] = blocksOf("services/backfills.md", "Filling a large table without a stop");
+  const [schema, program] = [recipe("backfills/schema.yaml"), recipe("backfills/contacts.ts")];
   const first = schema.replace(", domain: string? }", " }").replace(/^(timers:| {2}[fF]illDomains:).*\n/gm, "");
   const project = await Project.released(first);
   const old = await project.build();

@@ -158,10 +158,9 @@ test("a million rows are written under a heap of 256 MB", async () => {
   expect(select(path, "SELECT count(*), sum(cents) FROM payments")).toEqual([[1_000_000, 1_000_000]]);
 });
 
-test("the recipe for reports gives the answer that it shows", async () => {
-  const page = readFileSync(join(root, "docs/services/reports.md"), "utf8");
-  const block = (language: string) => page.split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";
-  const project = await Project.released(block("yaml"));
+test("the recipe for reports gives the revenue of each city and month", async () => {
+  const read = (name: string) => readFileSync(join(root, "examples/recipes/reports", name), "utf8");
+  const project = await Project.released(read("schema.yaml"));
   const { url } = await serveThings((await project.build()).service({ commands: { Cancel: () => ({}) } }));
   const files = {
     members: "id,name,city\n1,Ada,Berlin\n2,Bo,Berlin\n3,Cy,Vienna",
@@ -175,10 +174,12 @@ test("the recipe for reports gives the answer that it shows", async () => {
     project.write(csv, "rows.csv");
     expect(await runHawser(["rows", url, table, "--put", project.path("rows.csv")])).toMatchObject({ exitCode: 0 });
   }
-  const [, file = "", command] = /^npx hawser rows \$URL --sqlite (\S+)\n(.*)/.exec(block("sh")) ?? [];
+  const [, file = "", command] = /npx hawser rows \$URL --sqlite (\S+)\n(.*)/.exec(read("revenue.sql")) ?? [];
   await exported(url, project.path(file));
   expect(command).toContain(` ${file} `);
-  const [, , ...shown] = block("text").trim().split("\n");
-  const cellsOf = (line: string) => line.split(/ +/).map((cell) => (/^[\d.]+$/.test(cell) ? Number(cell) : cell));
-  expect(select(project.path(file), block("sql"))).toEqual(shown.map(cellsOf));
+  expect(select(project.path(file), read("revenue.sql"))).toEqual([
+    ["Berlin", "2026-01", 27.5, 1],
+    ["Berlin", "2026-02", 12, 0],
+    ["Vienna", "2026-01", 9, 1],
+  ]);
 });
