@@ -1,7 +1,11 @@
 service: library
 
 tables:
-  loans: { row: Loan, fields: { book: string, dueAt: time, isOverdue: boolean }, key: book, indexes: { byOverdue: isOverdue } }
+  loans:
+    row: Loan
+    fields: { book: string, dueAt: time, isOverdue: boolean }
+    key: book
+    indexes: { byOverdue: isOverdue }
 
 timers:
   due: string
