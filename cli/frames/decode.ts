@@ -25,6 +25,13 @@ openings, they are read before its first frame.
 A line has the keys time, packet, transport, from and to if the input is a capture; offset in a stream; family; version
 if frames have one; and message. hawser encode turns such lines into frames again.
 
+It reads Ethernet with VLAN tags, PPPoE or MPLS, Linux cooked, loopback and raw IP, in IP versions 4 and 6. It does not
+read TLS, Wi-Fi, or tunnels other than IP-in-IP, and checks no checksums of IP, TCP or UDP. A capture filter such as
+"port 53" keeps only the first fragment of a datagram. A damaged file is read up to the damage.
+
+It waits for a missing segment until the receiver acknowledges it, or for 32 MiB. Above 32,768 open connections or
+256 MiB of unfinished frames it drops the quietest connections, and reports their unfinished frames.
+
 Exits with 1 if bytes were skipped or missing, or if the input has bytes but no message. Ctrl+C ends a pipe like the
 end of a file.
 

@@ -18,7 +18,7 @@ To keep a definition as it is, write a comment above or beside it, with the reas
 The bytes of a frozen version are not checked, because they cannot change.
 
 ${Object.entries(lints)
-  .map(([id, { summary }]) => `  ${id}  ${summary}`)
+  .map(([id, { summary, reason }]) => [`  ${id}  ${summary}`, ...reason.split(/(?<=\.) /)].join("\n        "))
   .join("\n")}
 
 Example:
