@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, test } from "vitest";
 import { freePort } from "./support/child-server.ts";
 import { newDirectory } from "./support/directories.ts";
 import { followPage } from "./support/follow-page.ts";
@@ -12,17 +12,13 @@ describe.skipIf(isJavaMissing() || isPythonMissing())("examples with JeroMQ (nee
   const env = { NODE_OPTIONS: "--conditions=hawser-source" };
   const fromSources = { "npx hawser": `npx tsx ${join(root, "cli/main.ts")}` };
 
-  test("the guide for three languages prints the example's programs, and works", async () => {
-    const page = "docs/protocols/zeromq.md";
+  test("the README of the three languages works", async () => {
     const folder = copyOf("zeromq");
-    for (const file of ["server.ts", "client.py"]) {
-      expect(readFileSync(join(root, page), "utf8")).toContain(readFileSync(join(folder, file), "utf8"));
-    }
     const port = `:${await freePort()}`;
-    // The page only links to this file, so following the page does not write it.
-    const javaClient = join(folder, "Client.java");
-    writeFileSync(javaClient, readFileSync(javaClient, "utf8").replace(":7100", port));
-    await followPage(page, { folder, env, replace: { ...fromSources, ":7100": port } });
+    for (const file of ["server.ts", "client.py", "Client.java"].map((name) => join(folder, name))) {
+      writeFileSync(file, readFileSync(file, "utf8").replace(":7100", port));
+    }
+    await followPage("examples/zeromq/README.md", { folder, env, replace: { ...fromSources, ":7100": port } });
   });
 
   test("the Java client's README works", async () => {

@@ -104,7 +104,7 @@ test.each([
 
 test("the runtime has what the guide offers to own functions, and those for NTP and CoAP need no more", () => {
   const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
-  const guide = read("docs/protocols/custom-functions.md").split("\n## C\n")[1] ?? "";
+  const guide = read("docs/protocols/generating.md").split("\n### C\n")[1] ?? "";
   const offered = guide.replaceAll("lamp_", "proto_").match(/(?<=`)\w+ \*?wire_\w+\([^`]*/g) ?? [];
   expect(offered).toHaveLength(10);
   for (const signature of offered) expect(read("codegen/emit/c/runtime/wire.c")).toContain(` ${signature} {`);

@@ -14,7 +14,7 @@ import { planChecksum } from "../../codegen/plan/checksums.ts";
 import { loadSchema } from "../../codegen/schema/load.ts";
 import * as wire from "../../runtime/wire/index.ts";
 
-const reference = readFileSync(new URL("../../docs/reference/schema-checksums.md", import.meta.url), "utf8");
+const reference = readFileSync(new URL("../../docs/reference/schema-frames.md", import.meta.url), "utf8");
 const documented = [...reference.matchAll(/^\| (`[a-z].*?) \| `(0x[0-9a-f]+)` \|/gm)].flatMap(
   ([, names = "", check = ""]) => names.split(", ").map((name) => [name.slice(1, -1), BigInt(check)] as const),
 );

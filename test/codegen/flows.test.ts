@@ -90,7 +90,7 @@ flows: { a: { ask: A, answer: [B]${order} } }`;
 });
 
 test("the schema of the reference is valid", () => {
-  const page = readFileSync(new URL("../../docs/reference/schema-flows.md", import.meta.url), "utf8");
+  const page = readFileSync(new URL("../../docs/reference/calls.md", import.meta.url), "utf8");
   const [, schema = ""] = /```yaml\n([\s\S]*?)```/.exec(page) ?? [];
   expect(Object.keys(lowerSchema(documentOf(schema)).flows)).toEqual(["put", "get", "watch"]);
 });

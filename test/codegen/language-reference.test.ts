@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { allCommands } from "../../cli/all-commands.ts";
+import { lintCommand } from "../../cli/schema/lint.ts";
 import { renderExplanation } from "../../codegen/explain/render-explanation.ts";
 import { parseHex } from "../../codegen/hex/parse-hex.ts";
 import { readFrame } from "../../codegen/interpret/read-frame.ts";
@@ -16,28 +17,28 @@ import type { OwnType } from "../../runtime/wire/own-type.ts";
 import { buildCodec } from "../support/build-codec.ts";
 import { sharedDirectory } from "../support/directories.ts";
 import { documentOf } from "../support/document-of.ts";
+import { runHawser } from "../support/run-hawser.ts";
 
 const read = (page: string) => readFileSync(new URL(`../../docs/${page}`, import.meta.url), "utf8");
-const reference = ["schema", "schema-types", "schema-frames", "schema-bits"]
-  .map((page) => read(`reference/${page}.md`))
-  .join("\n");
-const rulesPage = read("reference/schema-rules.md");
+const reference = ["schema", "schema-frames"].map((page) => read(`reference/${page}.md`)).join("\n");
 const guide = read("protocols/generating.md");
 const folder = sharedDirectory(join(import.meta.dirname, "emit/tmp-"));
 
 describe("the manual of the schema language", () => {
-  test("lists every rule, as the generator words it", () => {
-    const rows = [...rulesPage.matchAll(/^\| ([ABD-Z]\d{3}) \| ([^|]+?) +\|$/gm)].map(([, ...cells]) => cells);
-    expect(rows).toEqual(Object.entries(rules).map(([id, { summary }]) => [id, summary]));
+  test("leaves the list of rules to hawser check --rules", async () => {
+    const printed = Object.entries(rules).map(([id, { summary }]) => `${id}  ${summary}\n`);
+    expect(await runHawser(["check", "--rules"])).toMatchObject({ exitCode: 0, printed: printed.join("") });
+    expect(await runHawser(["check", "--rules", "orders.yaml"])).toMatchObject({ exitCode: 2 });
   });
 
-  test("lists every lint, as the generator words it", () => {
-    const rows = [...rulesPage.matchAll(/^\| (L\d{3}) \| ([^|]+?) +\| ([^|]+?) +\|$/gm)].map(([, ...cells]) => cells);
-    expect(rows).toEqual(Object.entries(lints).map(([id, { summary, reason }]) => [id, summary, reason]));
+  test("leaves the list of lints and their reasons to hawser lint --help", () => {
+    for (const [id, { summary, reason }] of Object.entries(lints)) {
+      expect(lintCommand.usage.replaceAll(/\s+/g, " ")).toContain(`${id} ${summary} ${reason} `);
+    }
   });
 
   test("names every command", () => {
-    for (const { name } of allCommands) expect(read("reference/commands.md")).toContain(`| \`hawser ${name} `);
+    for (const { name } of allCommands) expect(read("reference/commands.md")).toContain(`\`hawser ${name}\``);
   });
 
   test("shows what bytes mean as it is", () => {

@@ -249,9 +249,9 @@ describeWithTshark("how it is found", () => {
   });
 });
 
-describeWithTshark("docs/reference/wireshark.md", () => {
+describeWithTshark("docs/protocols/existing.md", () => {
   test("has filters that find what they say", () => {
-    const document = readFileSync(join(import.meta.dirname, "../../docs/reference/wireshark.md"), "utf8");
+    const document = readFileSync(join(import.meta.dirname, "../../docs/protocols/existing.md"), "utf8");
     const filters = [...document.matchAll(/^\| `([^`]*zraft\.[^`]*|_ws[^`]*)` \|/gm)].map(([, filter = ""]) => filter);
     expect(filters.length).toBeGreaterThan(10);
     const capture = new Capture();

@@ -91,7 +91,7 @@ test("an upgrade that changes nothing succeeds, and so does one of a leader that
 });
 
 test("with the guide's notes that answer for all, a cluster upgrades and its follower keeps serving", async () => {
-  const guide = readFileSync(new URL("../../docs/operating/own-engine.md", import.meta.url), "utf8");
+  const guide = readFileSync(new URL("../../docs/services/embedding.md", import.meta.url), "utf8");
   const addNotes = new Function("engine", "memberIds", `${/```js\n(.*?)```/s.exec(guide)?.[1]} return engine;`);
   const log = new SharedLog("a");
   const start = async (memberId: string) => {

@@ -8,7 +8,7 @@ const demo = "examples/own-engine/demo.ts";
 const read = (path: string) => readFileSync(join(root, path), "utf8");
 
 test("the guide shows the programs of the example", () => {
-  const blocks = read("docs/operating/own-engine.md").matchAll(/```typescript\n(.*?)```/gs);
+  const blocks = read("docs/services/embedding.md").matchAll(/```typescript\n(.*?)```/gs);
   expect([read(conformance), read(demo)]).toEqual(Array.from(blocks, ([, code = ""]) => expect.stringContaining(code)));
 });
 

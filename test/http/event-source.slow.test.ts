@@ -18,7 +18,7 @@ import { bank } from "./bank.ts";
 import { api } from "./generated/http.ts";
 
 /** Runs the lines for pages and for nginx that the manual shows. */
-const manual = ["docs/services/http-watches.md", "docs/services/other-machines.md"]
+const manual = ["docs/services/http.md", "docs/services/other-machines.md"]
   .map((path) => readFileSync(join(root, path), "utf8"))
   .join("\n");
 const blockOf = (language: string): string => new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(manual)?.[1] ?? "";

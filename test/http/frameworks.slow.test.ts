@@ -10,7 +10,7 @@ import { installPackages } from "../support/npm-packages.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { post, startBank, watch } from "./stage.ts";
 
-/** The API inside the servers of frameworks, each in the way that docs/services/own-server.md shows. */
+/** The API inside the servers of frameworks, each in the way that docs/services/embedding.md shows. */
 const PROGRAMS = `
 import { serve } from "@hono/node-server";
 import compression from "compression";

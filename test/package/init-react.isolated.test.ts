@@ -186,7 +186,7 @@ describeWithBrowser("a new project with a page", () => {
 
 /** Follows the guide in the smallest app. Next.js writes the `tsconfig.json` itself. */
 function buildNextApp(app: string, env: NodeJS.ProcessEnv): void {
-  const guide = readFileSync(join(import.meta.dirname, "../../docs/services/nextjs.md"), "utf8");
+  const guide = readFileSync(join(import.meta.dirname, "../../docs/services/react.md"), "utf8");
   const dependencies = {
     next: "16.5.3",
     react: "19.3.1",

@@ -29,11 +29,12 @@ describe.each(files.filter((file) => file.endsWith(".md")))("%s", (page) => {
   });
 
   // The name hawser is not in the registry. Outside a project with hawser, `npx hawser` would download somebody else's
-  // package.
-  test("says how hawser is installed, if it says to type npx hawser", () => {
-    const isExplained = page === "docs/install.md" || text.includes("install.md");
-    expect(isExplained || !/^npx hawser /m.test(text)).toBe(true);
-  });
+  // package. Readers of a tutorial or a README may have no project yet.
+  if (page.startsWith("docs/tutorials/") || page.endsWith("README.md")) {
+    test("says how hawser is installed, if it says to type npx hawser", () => {
+      expect(text.includes("install.md") || !/^npx hawser /m.test(text)).toBe(true);
+    });
+  }
 });
 
 function isPacked(path: string): boolean {

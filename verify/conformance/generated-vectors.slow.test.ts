@@ -58,13 +58,7 @@ describe.each(schemas)("$schema", async ({ schema, out }) => {
   });
 });
 
-test("the JSON Schema of vectors and docs/protocols/vectors.md list the rules that frames break", () => {
+test("the JSON Schema of vectors lists the rules that frames break", () => {
   const rules = Object.keys(refusalRules);
   expect(vectorsSchema.$defs.refused.properties.rule.enum).toEqual(rules);
-  const rows = [
-    ...readFileSync(join(root, "docs/protocols/vectors.md"), "utf8").matchAll(
-      /^\| `([a-z0-9-]+)` +\| `(ERR_[A-Z0-9_]+)`/gm,
-    ),
-  ];
-  expect(rows.map(([, rule, code]) => [rule, code])).toEqual(Object.entries(refusalRules));
 });

@@ -13,7 +13,7 @@ import { fileWith, jwks, Signer, serve, startMirror } from "./stage.ts";
 /** Runs what the manual and examples/jwt say about JWTs. Only the places of the keys are replaced. */
 const root = join(import.meta.dirname, "../../..");
 const page = readFileSync(join(root, "examples/jwt/README.md"), "utf8");
-const issuersPage = readFileSync(join(root, "docs/services/jwt-issuers.md"), "utf8");
+const issuersPage = readFileSync(join(root, "docs/services/access.md"), "utf8");
 const signer = new Signer("one");
 
 const recipes = new Map(

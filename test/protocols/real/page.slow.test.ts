@@ -10,10 +10,8 @@ import { root, runProgram } from "../../support/run-program.ts";
 import { shippedSchema } from "../../support/shipped-codecs.ts";
 import { lacks, run, startMosquitto } from "./programs.ts";
 
-/** Follows docs/protocols/existing.md and captures.md. */
-const page = ["docs/protocols/existing.md", "docs/protocols/captures.md"]
-  .map((path) => readFileSync(join(root, path), "utf8"))
-  .join("\n");
+/** Follows docs/protocols/existing.md. */
+const page = readFileSync(join(root, "docs/protocols/existing.md"), "utf8");
 const folder = sharedDirectory(join(root, "test/tmp-page-"));
 for (const name of ["mqtt", "mqtt5"]) cpSync(shippedSchema(name), join(folder, `${name}.yaml`));
 

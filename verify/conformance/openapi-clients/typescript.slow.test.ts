@@ -45,7 +45,7 @@ test.each([
   await Promise.all(calls);
 });
 
-const sections = readFileSync(join(root, "docs/services/generated-clients.md"), "utf8").split(/^## /m);
+const sections = readFileSync(join(root, "examples/openapi-clients/README.md"), "utf8").split(/^## /m);
 
 test.each(["hey-api", "openapi-typescript"])("the manual's example for %s works", async (name) => {
   const section = sections.find((text) => text.startsWith(`${name}\n`)) ?? "";

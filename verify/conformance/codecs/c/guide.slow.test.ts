@@ -7,12 +7,7 @@ import { pathWithNpx } from "../../../../test/support/npx-from-sources.ts";
 import { runHawser } from "../../../../test/support/run-hawser.ts";
 import { lacks } from "../language.ts";
 
-const pages = [
-  "docs/protocols/c.md",
-  "docs/protocols/c-streams.md",
-  "examples/c-search/README.md",
-  "examples/builds/make-and-cmake.md",
-];
+const pages = ["docs/protocols/c.md", "examples/c-search/README.md", "examples/builds/make-and-cmake.md"];
 
 test.skipIf(["arm-none-eabi-gcc", "make", "cmake"].some((program) => lacks(program, "--version")))(
   "the pages on C work as printed, with cc, make, cmake and arm-none-eabi-gcc",
