@@ -96,6 +96,30 @@ describe("links lead to files and their headings", () => {
   });
 });
 
+// test/telemetry/runbook.test.ts checks the links that alerts and problems put together from their names.
+test("each page and heading that code, a schema or a template names exists", () => {
+  const folders = ["cli", "codegen", "examples", "runtime", "schema", "scripts", "templates", "generated/protocol"];
+  const pattern = String.raw`(docs/[a-z0-9/-]+|CHANGELOG)\.md(#[A-Za-z0-9_-]+)?`;
+  const found = execFileSync("git", ["grep", "--only-matching", "-E", pattern, ...folders], { cwd: root });
+  const mentions = found.toString().trim().split("\n");
+  expect(mentions.length).toBeGreaterThan(40);
+  const dead = mentions.filter((mention) => {
+    const [page = "", heading] = mention.slice(mention.indexOf(":") + 1).split("#");
+    return !existsSync(join(root, page)) || (heading !== undefined && !headings(page).includes(heading));
+  });
+  expect(dead).toEqual([]);
+});
+
+test("the manual and the changelog stay short, and the contents list every page", () => {
+  const wordsIn = (files: readonly string[]) => files.map(read).join("\n").match(/\S+/g)?.length;
+  const pages = documents.filter((file) => file.startsWith("docs/"));
+  expect(pages.length).toBeLessThanOrEqual(65);
+  expect(wordsIn(pages)).toBeLessThanOrEqual(75_000);
+  expect(wordsIn(["CHANGELOG.md"])).toBeLessThanOrEqual(5_000);
+  const contents = read("docs/README.md");
+  expect(pages.filter((page) => !contents.includes(`](${page.slice("docs/".length)})`))).toEqual(["docs/README.md"]);
+});
+
 test.each([
   "explanations/guarantees.md",
   "install.md#upgrade",

@@ -33,7 +33,7 @@ standard input with one on its standard output:
 It can also answer {"id","error":"why"} or {"id","skip":"why"}. docs/protocols/conformance.md has an example.
 
 With --calls it tests a client and a server in conversations that it makes from the schema's flows, such as late answers
-and a close in mid-stream. docs/reference/call-adapters.md describes the adapter for those.
+and a close in mid-stream. docs/reference/calls.md#adapters-for-conversations describes the adapter for those.
 
 Usage:
   hawser conform OPTIONS --language NAME

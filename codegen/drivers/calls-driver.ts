@@ -3,7 +3,7 @@ import type { DrivenCodec } from "./driver.ts";
 
 /**
  * Builds the adapter through which `hawser conform --calls` steers a generated client or server. The adapter uses only
- * what programs use: the typed methods and handlers. docs/reference/call-adapters.md has its commands and events.
+ * what programs use: the typed methods and handlers. docs/reference/calls.md has its commands and events.
  */
 export interface CallsDriver {
   /** Writes the adapter's sources into the folder that has the package. Returns the commands that build it there. */

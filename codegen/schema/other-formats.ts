@@ -5,7 +5,7 @@ import type { DiagnosticSink } from "./diagnostics.ts";
 export function reportsOtherFormat(path: string, sink: DiagnosticSink): boolean {
   const format = OTHER_FORMATS.get(extname(path));
   if (format === undefined) return false;
-  const hint = "translate it by hand; docs/protocols/other-formats.md in hawser's package shows how its types map";
+  const hint = "translate it by hand; docs/protocols/existing.md in hawser's package shows how its types map";
   sink.report("S007", { start: 0, end: 1 }, `this is a file of ${format}, and hawser reads only its own schemas`, hint);
   return true;
 }

@@ -366,6 +366,6 @@ async function stopAndThrow(stop: () => Promise<void>, error: unknown): Promise<
 
 const LACKS_STATE = ["ERR_SNAPSHOT_MISSING", "ERR_RESTORE_UNFINISHED"];
 const NO_OWNER =
-  "without BACKUP_OWNER, AUTO_RESTORE asks for a BACKUP_TAKE_OVER before it restores: set a name that only this deployment has, as docs/operating/archive-owner.md shows";
+  "without BACKUP_OWNER, AUTO_RESTORE asks for a BACKUP_TAKE_OVER before it restores: set a name that only this deployment has, as docs/operating/backups.md#the-archives-owner shows";
 const UNRELEASED =
   "the schema has changes that are not released, so a later edit can make this store unreadable: run hawser release, and commit its files";

@@ -1,6 +1,6 @@
 import type { Checksum } from "./own-type.ts";
 
-/** Makes the checksums of the schema language. docs/reference/schema-checksums.md defines them. */
+/** Makes the checksums of the schema language. docs/reference/schema-frames.md#checksums defines them. */
 
 /** A CRC by the parameters that catalogues list. Its result is a bigint if it has more than 32 bits. */
 export function crcChecksum(

@@ -3,7 +3,7 @@ import { type AdapterCommand, AdapterProcess } from "../adapter-process.ts";
 import { AdapterError } from "../answers.ts";
 import { isJsonObject, shortened } from "../differences.ts";
 
-/** A command for an adapter. docs/reference/call-adapters.md says which fields each action has. */
+/** A command for an adapter. docs/reference/calls.md says which fields each action has. */
 export interface AdapterAction {
   readonly action: string;
   readonly family?: string;

@@ -11,4 +11,4 @@ export const ROLL_BACK_COMMAND = "stop all members, and run the newer release's 
 export const RESTORE_CLUSTER: string =
   "If etcd was restored, or all members have lost their disks, stop all members and fill a new ETCD_PREFIX: " +
   "with hawser restore ARCHIVE from the archive of BACKUP_TO, or with hawser restore SNAPSHOTS from any member's directory. " +
-  "AUTO_RESTORE also needs a new prefix, because it never replaces a log. See docs/operating/recovery.md";
+  "AUTO_RESTORE also needs a new prefix, because it never replaces a log. See docs/operating/backups.md#recovery";

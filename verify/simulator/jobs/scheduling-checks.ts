@@ -22,7 +22,7 @@ export function priorityOfJob({ slot }: { readonly slot: number }): number {
   return slot % 2;
 }
 
-/** Checks priorities and limits, as docs/services/job-limits.md describes them. */
+/** Checks priorities and limits, as docs/services/jobs.md#priorities-and-limits describes them. */
 export class SchedulingChecks {
   readonly #oracle: ReplicatedState;
   readonly #scheduling: Scheduling;
