@@ -12,7 +12,7 @@ import { readFrame } from "../../../codegen/interpret/read-frame.ts";
 import { isList, isRecord, type Value, type ValueRecord, valueOfJson } from "../../../codegen/interpret/value.ts";
 import { writeFrame } from "../../../codegen/interpret/write-frame.ts";
 import type { Family, VersionModel } from "../../../codegen/model/model.ts";
-import { hasPadding } from "../../../codegen/model/step-search.ts";
+import { hasPadding, stepSearch } from "../../../codegen/model/step-search.ts";
 import { frameSizeMax } from "../../../codegen/plan/encoder-rules.ts";
 import { isVersioned } from "../../../codegen/plan/frame-parts.ts";
 import { WireError } from "../../../runtime/wire/index.ts";
@@ -190,6 +190,7 @@ function randomCases(
         else if (isSame && !hasNumberKey(found)) cases.push({ ...damagedCase, message: found, decodeOnly: true });
         const spoiled = [spoil(read, random), ...(index < overfilledMax ? overfilled(read) : [])];
         for (const message of spoiled.map(inKeyOrder) as ValueRecord[]) {
+          if (hasConditionalDefault(family.frame, version) && hasAbsentField(message)) continue;
           const refusal = outcome(() => codec.encode(message, version.number));
           if (refusal instanceof WireError && !hasOtherType(refusal))
             cases.push({ ...common, id: `spoiled ${index}`, columns: ["unwritable"], message, refusal });
@@ -288,6 +289,23 @@ function overfilled(message: ValueRecord): readonly Value[] {
 function hasOtherType({ problem }: WireError): boolean {
   if (problem.endsWith(" a bigint")) return true;
   return /^is (?:missing|an object|an array)\b.*, expected /.test(problem) && !problem.endsWith(" says");
+}
+
+/**
+ * A spoiled value can make the `when` of an absent field hold. TypeScript then writes that field's default, whereas the
+ * drivers of other languages pass an absent field as null, which is refused. So those are different messages.
+ */
+const hasConditionalDefault = stepSearch(
+  (base) =>
+    base.kind === "sequence" &&
+    base.parts.some(
+      ({ step, default: given }) => given !== undefined && step.kind === "optional" && step.by.kind !== "prefix",
+    ),
+);
+
+function hasAbsentField(value: Value | undefined): boolean {
+  if (value === undefined) return true;
+  return isList(value) ? value.some(hasAbsentField) : isRecord(value) && Object.values(value).some(hasAbsentField);
 }
 
 /** Replaces one value, at any depth, by another one of its type, which the schema may not allow. */
