@@ -230,7 +230,9 @@ async function jsonOf(body: AsyncIterable<Uint8Array>, endpoint: URL): Promise<R
 }
 
 export function noEndpoint({ origin }: URL): CommandError {
-  return new CommandError(`${origin} is not a hawser admin endpoint, or its version lacks this command`);
+  return new CommandError(
+    `${origin} is not a hawser admin endpoint, or its version lacks this command: give the ADMIN_ADDRESS, by default http://127.0.0.1:7001`,
+  );
 }
 
 /** The endpoints of a command line, each once. */

@@ -47,7 +47,7 @@ export class ShortFormWords {
     if (!added.includes(name) || !gone.includes(former) || is?.isNew || was?.kind !== is?.kind || from !== to)
       return undefined;
     return new OpenQuestion(
-      `${former} is gone and ${name} is new. If that is a new name, give ${name} was: ${former}. If not, give it was: null`,
+      `${former} is gone and ${name} is new. If that is a new name, give ${name} was: ${former}. If not, give it was: null. For an empty store, start with --reset`,
     );
   }
 

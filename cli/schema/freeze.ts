@@ -112,7 +112,7 @@ function withFrozenVersion(text: string, number: number, { source, document }: L
     return `${frozen.slice(0, key)}${packing}${margin}${frozen.slice(key)}`;
   }
   const { start } = source.key("/frame");
-  const versions = `versions: { ${number}: { status: frozen, packing: byte, doc: "As it is spoken." } }\n\n`;
+  const versions = `versions:\n  ${number}: { status: frozen, packing: byte, doc: "The first version." }\n\n`;
   return `${text.slice(0, start)}${versions}${text.slice(start)}`;
 }
 

@@ -49,7 +49,7 @@ export function logEndpoints(endpoints: Endpoints, member: string, logger: Logge
       endpoints.settings.usualNameOf(name),
     );
     const cure = `give users or keys, for example by ${users} and ${claims}`;
-    const hint = endpoints.program.devClaims === undefined ? "" : "; only hawser dev admits callers without them";
+    const hint = "; only hawser dev admits callers without them, if run has the option devClaims";
     const others = hasApp(endpoints.program) ? ". Only the program's own jobs and routes can call" : "";
     logger.warn(
       { member, event: "nobodyAdmitted" },
@@ -134,7 +134,9 @@ function isLocalAddress(address: string): boolean {
 
 /** Describes an endpoint for which the settings give no keys or users. */
 function withoutCredentials(endpoints: Endpoints, credential: string): Pick<Endpoint, "needs" | "open"> {
-  return endpoints.admitsAnonymous ? { open: callsOf(endpoints) } : { needs: `${credential}, which nobody has here` };
+  return endpoints.admitsAnonymous
+    ? { open: callsOf(endpoints) }
+    : { needs: `${credential}, and the settings list none` };
 }
 
 /** What a caller without credentials can do at an endpoint that admits it. */

@@ -35,7 +35,11 @@ messages:
     Versions: { tag: 1, fields: { oldest: u8, newest: u8 } }
     Stopped: { tag: 2 }
     Failed: { tag: 3 }
-    Sized: { tag: 4, fields: { size: Count } }
+    Sized:
+      tag: 4
+      fields:
+        size: Count
+        note: { type: Name?, since: 2 }
     Piece: { tag: 5, fields: { index: Count, data: Data, done: bool } }
     Changed: { tag: 6, fields: { index: Count, name: Name } }
     Welcome: { tag: 7 }

@@ -18,6 +18,20 @@ testKinds("an older client calls a newer server", [], async (kind) => {
   expect((await place.dial({}, olderCalls).size({ name: "" })).size).toBe(1);
 });
 
+testKinds(
+  "an answer that an older client cannot read fails its call, and the server names the cure",
+  [],
+  async (kind) => {
+    const place = await kind.place(requestCalls);
+    const messages: string[] = [];
+    const onError = ({ message }: Error) => void messages.push(message);
+    await place.serve({ ...files, size: () => ({ type: "Sized", size: 1, note: "new" }) }, { onError });
+    const failure = { code: "ERR_HANDLER_FAILED", outcome: "unknown" };
+    await expect(place.dial({}, olderCalls).size({ name: "" })).rejects.toMatchObject(failure);
+    expect(messages).toEqual([expect.stringContaining("Give a new field ignorable: true")]);
+  },
+);
+
 testKinds("a newer client calls an older server, and fails only what that cannot take", [], async (kind) => {
   const place = await kind.place(requestCalls);
   const { reports, onError } = reporter();

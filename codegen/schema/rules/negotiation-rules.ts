@@ -85,7 +85,10 @@ function headerProblem(
   const varying = head.fields.find(({ definition: { when, by } }) => when !== undefined || by !== undefined);
   if (varying !== undefined) return [`"${varying.name}" is not the same in all headers`, "move it into the messages"];
   if (frame.tail !== undefined)
-    return ["a frame with a trailer cannot be answered unread", "remove the trailer, or calls.versions"];
+    return [
+      "the frame has a trailer, which a server cannot check in a frame of an unknown version",
+      "move the trailer's fields into the messages, or remove calls.versions and always deploy servers before clients",
+    ];
   if (new Set(Object.values(context.document.versions).map(({ packing }) => packing)).size > 1)
     return ["the packing changes, and all versions must read the header alike", "give all versions the same packing"];
   return undefined;

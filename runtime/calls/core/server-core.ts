@@ -1,4 +1,5 @@
 import { Fifo } from "../../protocol/collections/fifo.ts";
+import { WireError } from "../../wire/index.ts";
 import { encodeAnswer } from "./answer-frames.ts";
 import { Chain, type Place } from "./chain.ts";
 import { EndDeadlines } from "./end-deadlines.ts";
@@ -365,7 +366,8 @@ export class ServerCore {
   #failHandler(request: Request, cause: unknown, now: number): void {
     const { kind, message } = request;
     const what = kind === "setUp" ? message.type : `the handler of ${message.type}`;
-    const error = new PeerError("ERR_PEER_HANDLER", `${what} failed`, { cause });
+    const isTooNew = cause instanceof WireError && cause.code === "ERR_WIRE_NOT_IN_VERSION";
+    const error = new PeerError("ERR_PEER_HANDLER", `${what} failed${isTooNew ? ANSWER_TOO_NEW : ""}`, { cause });
     this.#effects.report(error);
     if (request.isOver) return;
     if (kind === "setUp") this.#turnAway(now);
@@ -755,3 +757,6 @@ export class ServerCore {
 function closing({ message }: Request): PeerError {
   return new PeerError("ERR_PEER_DROPPED", `${message.type} came while the connection was closing`);
 }
+
+const ANSWER_TOO_NEW =
+  ", because the caller's version cannot carry its answer. Give a new field ignorable: true, or check the version in the handler's context";

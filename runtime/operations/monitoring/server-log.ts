@@ -186,7 +186,7 @@ const serverLines: Lines<ServerReport> = {
   },
   entriesUnchecked: {
     level: "warn",
-    message: "the last leader ended without a check of its last entries",
+    message: "the last leader ended without a check of its last entries, as is usual after a kill. No entry is lost",
     fields: ({ from, to }) => ({ from, to }),
   },
   jsonVersionGuessed: { level: "warn", message: ({ problem }) => problem },

@@ -1,7 +1,7 @@
 # empty-collections.yaml:22:30 S010 shape: "values" is empty
 #    |
 # 22 |   State: { enum: u8, values: {}, doc: "A state." }
-#    |                              ^^ the values by name
+#    |                              ^^ the values by name, such as { Red: { tag: 1 } }
 #
 # empty-collections.yaml:25:52 S010 shape: "fields" is empty
 #    |

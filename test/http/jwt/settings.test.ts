@@ -169,7 +169,7 @@ describe("the log says for each listener who can do what without proof", () => {
 
   test("a listener without credentials admits nobody beside users", async () => {
     expect(await lines(secret, { ...withoutCaller(), onRequest: () => {} })).toEqual([
-      "info tcp://here needs a key, which nobody has here",
+      "info tcp://here needs a key, and the settings list none",
       "info http://here needs a token, except that every program of this machine can call the program's public routes and onRequest",
       "info ws://here/hawser needs a token",
     ]);
@@ -265,6 +265,6 @@ describe("the log says for each listener who can do what without proof", () => {
       adminAddress: undefined,
     };
     logEndpoints(endpoints, "a", { debug() {}, info: (_, message) => lines.push(message), error() {}, warn() {} });
-    expect(lines[0]).toBe("tcp://192.0.2.1:7000 needs a key, which nobody has here");
+    expect(lines[0]).toBe("tcp://192.0.2.1:7000 needs a key, and the settings list none");
   });
 });
