@@ -30,7 +30,7 @@ rolls back, imports and restores. Then it checks all that callers and workers ha
 --soak               the long profile: heavier clients, and a check of memory. Default: an hour on lmdb
 --pace N             N times fewer calls, for a slow machine (1)
 --patience N         the seconds after which the nemesis stops waiting for the service (120)
---commit COMMIT      runs the servers, clients and commands of another commit that has format 6 of the log
+--commit COMMIT      runs the servers, clients and commands of another commit, from 0.6.0 on
 --planted            plants bugs in a copy of the sources, and fails unless it finds each
 --keep               keeps the history and the logs after a good run, too
 

@@ -1,4 +1,7 @@
 /** The process of a world's server. It starts one release after another, because only a kill needs a new process. */
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { inspect } from "node:util";
 import type { StartedService } from "hawser";
@@ -40,7 +43,9 @@ async function start(order: StartOrder): Promise<void> {
 /** The engine is made from the settings, so the fault is injected into its class. */
 async function setSnapshotFault({ sources, settings, code }: StartOrder): Promise<void> {
   type Module = typeof import("../../../runtime/storage/engine/lmdb/index.ts");
-  const { lmdbEngine } = await importFrom<Module>(sources, "runtime/storage/engine/lmdb/index.ts");
+  // The file has another path in older releases.
+  const { exports } = JSON.parse(readFileSync(join(sources, "package.json"), "utf8"));
+  const { lmdbEngine } = await importFrom<Module>(sources, exports["./server/lmdb"]["hawser-source"]);
   const engines: ConsensusEngine = Object.getPrototypeOf(lmdbEngine({ directory: settings.data }));
   saveSnapshot ??= engines.saveSnapshot;
   engines.saveSnapshot = code.failsSnapshots ? () => Promise.reject(new Error("an injected fault")) : saveSnapshot;
