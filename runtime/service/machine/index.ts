@@ -50,6 +50,7 @@ export type {
   WithCaller,
   WithCallVersion,
   WithSession,
+  WithTablesBefore,
   WorkHandlers,
 } from "./handlers.ts";
 export { DuplicateError } from "./indexes/unique-index.ts";
