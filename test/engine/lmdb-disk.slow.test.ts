@@ -9,6 +9,7 @@ import { type ServerReport, startServer } from "../../runtime/server/index.ts";
 import type { ConsensusEngine } from "../../runtime/storage/engine/consensus.ts";
 import { lmdbEngine } from "../../runtime/storage/engine/lmdb/index.ts";
 import { Child } from "../support/child-process.ts";
+import { eventually } from "../support/until.ts";
 import { useLimits } from "../support/use-limits.ts";
 import { copyOf, makeDirectory, startEngine, writeAheadFilesOf } from "./data-directory.ts";
 import { bytes, Recorder, rejectionOf } from "./recorder.ts";
@@ -196,11 +197,12 @@ describe("a server whose log would fill the disk takes snapshots that are not du
     // Late requests can find that the state is stored already.
     const save = vi.spyOn(engine, "saveSnapshot");
     for (const count of [1, 2, 3, 4]) {
-      request();
-      await expect.poll(() => save.mock.calls.length).toBeGreaterThanOrEqual(count);
-      // A snapshot that is still being stored would meet the next request too.
+      // A snapshot that is still under way meets a request too, so the request is repeated.
+      await eventually(() => {
+        request();
+        expect(save.mock.calls.length).toBeGreaterThanOrEqual(count);
+      });
       await save.mock.results.at(-1)?.value;
-      await delay(0);
     }
     expect(reports.filter(({ type }) => type === "failed" || type === "snapshotFailed")).toEqual([]);
   });
