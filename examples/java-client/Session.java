@@ -171,6 +171,17 @@ final class Session implements AutoCloseable {
     }
   }
 
+  private ClientClient connect() throws InterruptedException {
+    try {
+      return members.connect(version, this::receive);
+    } catch (CallException failure) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      throw failure;
+    }
+  }
+
   /** After a SessionException a command may have been applied or not. */
   private <A extends ServerMessage> A call(Function<ClientClient, A> request) throws InterruptedException {
     calling.lockInterruptibly();
@@ -178,7 +189,7 @@ final class Session implements AutoCloseable {
       long endsAt = System.nanoTime() + limits.call.toNanos();
       for (long left = limits.call.toNanos(); left > 0; left = endsAt - System.nanoTime()) {
         Optional<ClientClient> accepted = members.client();
-        ClientClient client = accepted.orElseGet(() -> members.connect(version, this::receive));
+        ClientClient client = accepted.isPresent() ? accepted.get() : connect();
         ClientClient limited = client.withTimeout(Duration.ofNanos(Math.min(left, limits.answer.toNanos())));
         try {
           if (accepted.isEmpty()) {

@@ -95,7 +95,7 @@ describe("hawser freeze", () => {
     const given = schema.replace(/^versions:\n(?: {2}.*\n)+/m, "").replace("version: u8, ", "");
     save(given);
     expect(await runHawser(["freeze", "1", "shop.yaml", "--write"])).toMatchObject({ exitCode: 0 });
-    expect(readFileSync("shop.yaml", "utf8")).toContain("\nversions: { 1: { status: frozen, packing: byte, doc: ");
+    expect(readFileSync("shop.yaml", "utf8")).toContain("\nversions:\n  1: { status: frozen, packing: byte, doc: ");
     expect(await runHawser(["check", "shop.yaml"])).toMatchObject({ exitCode: 0, printed: "" });
   });
 
