@@ -37,6 +37,11 @@ export class JobChecks {
     return this.#jobs.size === 0;
   }
 
+  /** No handler sees the id of a combined job being drawn, so the checks must follow each gap. */
+  skipIds(count: number): void {
+    this.#lastWorkId += count;
+  }
+
   attemptEnded(workId: number): void {
     const job = this.#jobs.get(workId);
     if (job !== undefined) job.mayHaveFailed = true;

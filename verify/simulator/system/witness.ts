@@ -60,6 +60,7 @@ export class Witness {
       this.#rows.undoBegan();
     } else if ((from === 3) !== (service.version === 3)) this.#rows.migrationBegan();
     for (const effect of effects) if (effect.type === "attemptEnded") this.#jobs.attemptEnded(effect.workId);
+    for (const record of entry.service ?? []) if (record.type === "SkipUsedIds") this.#jobs.skipIds(record.idGap);
     const orders = this.#read(entry);
     const build = entry.service?.find((record) => record.type === "Version")?.build;
     if (build !== undefined && (from === 3) !== (service.version === 3))
