@@ -190,7 +190,7 @@ function randomCases(
         else if (isSame && !hasNumberKey(found)) cases.push({ ...damagedCase, message: found, decodeOnly: true });
         const spoiled = [spoil(read, random), ...(index < overfilledMax ? overfilled(read) : [])];
         for (const message of spoiled.map(inKeyOrder) as ValueRecord[]) {
-          if (hasConditionalDefault(family.frame, version) && hasAbsentField(message)) continue;
+          if (hasConditionalDefault(family.frame, model.all) && hasAbsentField(message)) continue;
           const refusal = outcome(() => codec.encode(message, version.number));
           if (refusal instanceof WireError && !hasOtherType(refusal))
             cases.push({ ...common, id: `spoiled ${index}`, columns: ["unwritable"], message, refusal });
