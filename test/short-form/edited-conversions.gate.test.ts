@@ -39,9 +39,6 @@ async function storeWith(count: number) {
   return { project, run };
 }
 
-/** Leaves out the socket that locks the directory. */
-const copyRunning = (from: string, to: string) => copyStore(from, to);
-
 const original = (euros: number) => euros * 100;
 const reworded = (euros: number) => 10 * euros * 10;
 const editedFor = (one: number) => (euros: number) => euros * 100 + (euros === one ? 1 : 0);
@@ -53,7 +50,7 @@ test.each([
   const { project, run } = await storeWith(2_000);
   const server = await run(original, { snapshotAtStop: false });
   if (!isKilled) await server.stop();
-  copyRunning(project.path("data"), project.path("copy"));
+  copyStore(project.path("data"), project.path("copy"));
   const edited = await run(editedFor(2_000), {}, "copy");
   expect([...(edited.inspect()?.rows("items") ?? [])].at(-1)).toMatchObject({ id: 2_000, cents: 200_000 });
 });
@@ -81,7 +78,7 @@ test("for an old caller's command that was answered just before a kill", async (
   const client = await first.connect((await run(original, "data")).address);
   onTestFinished(() => client.$client.disconnect());
   await client.pay({ euros: 5 });
-  copyRunning(project.path("data"), project.path("killed"));
+  copyStore(project.path("data"), project.path("killed"));
   await expect(run(editedFor(5), "killed")).rejects.toMatchObject({ code: "ERR_DIVERGED" });
   await run(reworded, "killed");
 });

@@ -150,7 +150,10 @@ test("the name of a removed claim does not excuse a property", async () => {
 test("an entry of format 5 replays without the property, and a new command is refused as a bug", async () => {
   const [directory, build] = [newDirectory(), await new Project(schema).build()];
   const handlers = handlersWith((args, { id, tables }) => tables.parcels.insert({ ...args, id }));
-  const serving = async (logFormatMax: 5 | 6, check: (answer: Promise<unknown>, server: Server) => Promise<void>) => {
+  const serving = async (
+    logFormatMax: 5 | undefined,
+    check: (answer: Promise<unknown>, server: Server) => Promise<void>,
+  ) => {
     await using server = await startServer({
       memberId: "a",
       address: "tcp://127.0.0.1:0",
@@ -168,7 +171,7 @@ test("an entry of format 5 replays without the property, and a new command is re
     }
   };
   await serving(5, async (answer) => void (await answer));
-  await serving(6, async (answer, server) => {
+  await serving(undefined, async (answer, server) => {
     await expect(answer).rejects.toMatchObject({ cause: "Mistake" });
     expect([...(server.inspect()?.rows("parcels") ?? [])]).toMatchObject([{ note: "fragile" }]);
   });

@@ -4,6 +4,7 @@ import { connect } from "hawser/client";
 import { createServer, type Server, type ServerOptions, type ServerReport, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { newestLogFormat } from "../../runtime/protocol/replicated/log-formats.ts";
 import { VersionBuild } from "../../runtime/protocol/replicated/version-builds.ts";
 import { servingOlder } from "../../verify/shared/batched-migrations.ts";
 import { altered } from "../support/altered-engine.ts";
@@ -134,7 +135,7 @@ describe.each(["memory", "disk"] as const)("with the state in %s", (stateStorage
   test("a log that is held in format 5 refuses the build, and names the cure", async () => {
     const directory = await oldStore({ logFormatMax: 5 });
     await expect(start(migration(), directory, { logFormatMax: 5 })).rejects.toThrow(
-      /needs format 6.*LOG_FORMAT_MAX is 5: remove/,
+      new RegExp(`needs format ${newestLogFormat}.*LOG_FORMAT_MAX is 5: remove`),
     );
     expect(stateOf((await start(migration(), directory)).server).people).toHaveLength(SIZE);
   });

@@ -5,9 +5,9 @@ import { describe, expect, test, vi } from "vitest";
 import { readinessOf } from "../../runtime/operations/admin/readiness.ts";
 import { problemsOf } from "../../runtime/operations/monitoring/problems.ts";
 import { build, count, type Own, schemaOf, type Types } from "../support/club.ts";
-import { copyStore } from "../support/copy-store.ts";
 import { newDirectory } from "../support/directories.ts";
 import { runHawser } from "../support/run-hawser.ts";
+import { copyOfStore } from "../support/store-copy.ts";
 import { type ServedClub, serve, TOKEN } from "./served-club.ts";
 
 // Tests what other code may do with a store whose server has crashed, also in a stalled migration.
@@ -16,9 +16,7 @@ type Step = NonNullable<Passes<Types>["users"]>;
 
 /** What a kill would leave. */
 function crashed({ directory }: ServedClub): string {
-  const copy = newDirectory();
-  copyStore(directory, copy);
-  return copy;
+  return copyOfStore(directory);
 }
 
 describe("a draft whose command has changed", async () => {

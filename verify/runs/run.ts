@@ -3,15 +3,10 @@ import { parseArgs } from "node:util";
 import { readOptions } from "../shared/options.ts";
 import { fullChecks, gatePlan, plantedChecks, weeklyChecks } from "./checks.ts";
 import { planOf } from "./plan.ts";
-import { type Plan, runPlan } from "./steps.ts";
+import { runPlan } from "./steps.ts";
 import { type Outcome, readTimes, saveTimes } from "./times.ts";
 
-const plans = {
-  gate: () => gatePlan,
-  full: () => planOf(fullChecks(), readTimes()),
-  weekly: () => planOf(weeklyChecks, readTimes()),
-  planted: () => planOf(plantedChecks, readTimes()),
-} satisfies Record<string, () => Plan>;
+const longRuns = { full: fullChecks, weekly: () => weeklyChecks, planted: () => plantedChecks };
 
 /** Runs all steps of a run, and sets the exit code. */
 export async function run(name: "gate" | "full" | "weekly" | "planted"): Promise<void> {
@@ -29,7 +24,8 @@ Exit codes: 0 all have passed; 1 a step has failed; 2 a wrong option.`;
     return values.help ? undefined : values;
   });
   if (options === undefined) return;
-  const plan = plans[name]();
+  const checks = name === "gate" ? [] : longRuns[name]();
+  const plan = name === "gate" ? gatePlan : planOf(checks, readTimes());
   if (options.list) return console.log([...plan.alone, ...plan.together].join("\n"));
   // Tests share the built package. The build is quick if nothing has changed.
   if (spawnSync("npm", ["run", "--silent", "build"], { stdio: "inherit" }).status !== 0) {
@@ -40,8 +36,8 @@ Exit codes: 0 all have passed; 1 a step has failed; 2 a wrong option.`;
   const outcomes: Outcome[] = [];
   process.exitCode = await runPlan(plan, ({ step, hasPassed, seconds, testFiles }) => {
     // Some commands run tests in a special way, for example with another etcd, so those times say nothing about the files.
-    const isPlainTests = step === "npm test" || /^(VITEST_MAX_WORKERS=1 )?npx vitest/.test(step);
-    outcomes.push(...(isPlainTests ? testFiles : [{ name: step, hasPassed, seconds }]));
+    const isCommand = checks.some((check) => check.name === step);
+    outcomes.push(...(isCommand ? [{ name: step, hasPassed, seconds }] : testFiles));
   });
   if (options["save-times"]) saveTimes(outcomes);
 }

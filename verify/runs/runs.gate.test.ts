@@ -71,7 +71,9 @@ test("a plan starts the longest checks first, and short test files share a proce
 });
 
 test("each slow test is in exactly one run", () => {
-  const slow = execFileSync("git", ["ls-files", "*.slow.test.ts", "*.isolated.test.ts"], { encoding: "utf8" });
+  const slow = execFileSync("git", ["ls-files", "-co", "--exclude-standard", "*.slow.test.ts", "*.isolated.test.ts"], {
+    encoding: "utf8",
+  });
   const names = [...fullChecks(), ...weeklyChecks, ...plantedChecks].map(({ name }) => name);
   expect(names.filter((name) => name.endsWith(".test.ts")).sort()).toEqual(slow.trim().split("\n").sort());
 });

@@ -24,10 +24,11 @@ export function boards(): Service {
     },
     timers: {
       purge(org, { tables: { cards, labels }, timers, atUnixMs }) {
-        const all = { prefix: [org] } as const;
-        for (const { id } of cards.byOrg.range({ ...all, limit: 500 })) cards.delete(id);
-        for (const { name } of labels.range({ ...all, limit: 500 })) labels.delete(org, name);
-        if (cards.byOrg.count(all) + labels.count(all) > 0) timers.purge.set(org, atUnixMs + 1);
+        // With the state on disk, `count` reads each key, so it needs the limit too.
+        const batch = { prefix: [org], limit: 500 } as const;
+        for (const { id } of cards.byOrg.range(batch)) cards.delete(id);
+        for (const { name } of labels.range(batch)) labels.delete(org, name);
+        if (cards.byOrg.count(batch) + labels.count(batch) > 0) timers.purge.set(org, atUnixMs + 1);
       },
     },
   });
