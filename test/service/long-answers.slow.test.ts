@@ -8,10 +8,12 @@ import { sourceFlags } from "../support/node-flags.ts";
 import { bytesOf, textOf } from "./workshop.ts";
 
 const FLAG = "--external-memory-accounted-in-global-limit";
+/** V8 otherwise chooses the allowance for garbage by how long its collections take, so the counts would depend on the machine's load. */
+const FIXED_GROWTH = "--heap-growing-percent=300";
 
 async function fullCollectionsWith(flags: readonly string[], query = "long", cacheCount = 0): Promise<number> {
   const program = [join(import.meta.dirname, "long-answers.child.ts"), "--data", newDirectory()];
-  const child = spawn(process.execPath, [...sourceFlags, ...flags, ...program], {
+  const child = spawn(process.execPath, [...sourceFlags, FIXED_GROWTH, ...flags, ...program], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   onTestFinished(() => void child.kill("SIGKILL"));
