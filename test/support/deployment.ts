@@ -5,6 +5,7 @@ import { type HttpApi, type HttpApiOptions, httpApi } from "hawser/http";
 import { type Server, type ServerReport, type StateMachine, startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { onTestFinished } from "vitest";
+import { freePort } from "../../examples/free-ports.ts";
 
 /** One store and one address, on which releases take turns until the end of the test. */
 export class Deployment {
@@ -13,7 +14,7 @@ export class Deployment {
   readonly reports: ServerReport[] = [];
   readonly directory: string = mkdtempSync(join(tmpdir(), "hawser-versions-"));
   #http: HttpApi | undefined;
-  #address = "tcp://127.0.0.1:0";
+  #address = "";
 
   constructor() {
     onTestFinished(async () => {
@@ -30,9 +31,9 @@ export class Deployment {
     await this.#stop();
     const engine = lmdbEngine({ directory: this.directory });
     const onReport = (report: ServerReport) => this.reports.push(report);
+    this.#address ||= `tcp://127.0.0.1:${await freePort()}`;
     const place = { memberId: "a", address: this.#address, engine };
     this.server = await startServer({ ...place, stateMachine, onReport, admitAnonymous: true });
-    this.#address = this.server.address;
     this.#http = httpApi({ server: this.server, ...options });
     this.url = await this.#http.listen({ address: "http://127.0.0.1:0" });
   }
