@@ -16,8 +16,8 @@ import type { Wrapper } from "./platform.ts";
 export interface Origin {
   /** Gets an error that nothing has caught. It runs without an origin. */
   failed(error: unknown): void;
-  /** If this exists, `fetch` sends nothing, and rejects with the result. `wrapper` is the function that was called. */
-  refuseFetch?(wrapper: Wrapper): Error;
+  /** If this exists, a request or a connection sends nothing, and fails with the result. `wrapper` is the function that was called. */
+  refuseNetwork?(what: string, wrapper: Wrapper): Error;
 }
 
 export function currentOrigin(): Origin | undefined {

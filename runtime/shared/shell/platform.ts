@@ -8,6 +8,7 @@ export interface PlatformObserver {
   usesRandomness(what: string, wrapper: Wrapper): void;
 }
 
+export type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 export type Wrapper = (...args: never[]) => unknown;
 
 /** Sets the observer, and returns the previous one. The caller must set that again. */

@@ -1,21 +1,22 @@
 /**
  * Puts wrappers in the place of the platform's clocks and random functions, which show their uses to the observer. Without an
  * observer a wrapper only passes the call on. It never throws, since that would leave a library's pool of random bytes
- * unfilled. The wrapper of `fetch` asks the origin of the running code instead, because that outlasts a handler's call.
+ * unfilled.
  *
  * The functions are wrapped when this module loads, because libraries such as uuid keep the function that they find, and a
  * program may load them before its generated code. So only the entry points that make or run a service may import this
- * module. The generated code of a service also replaces `Date` and `fetch`.
+ * module. The generated code of a service also replaces `Date`, and sets the traps for the network.
  */
 import nodeCrypto from "node:crypto";
+import { Agent } from "node:http";
 import { syncBuiltinESMExports } from "node:module";
-import { setTimeout as delay } from "node:timers/promises";
-import { currentOrigin } from "./origins.ts";
-import { observedTime, platformState, unobserved, type Wrapper } from "./platform.ts";
+import { Socket } from "node:net";
+import { refusingConnect, refusingFetch, refusingRequest } from "./network-traps.ts";
+import { type AnyFunction, observedTime, platformState, unobserved, type Wrapper } from "./platform.ts";
 import { replaceProperty } from "./replace-property.ts";
 
 /**
- * `functions` leaves `fetch` and the constructor `Date` alone, so `new Date()` is not seen. Code that has stored the constructor would
+ * `functions` leaves the network and the constructor `Date` alone, so `new Date()` is not seen. Code that has stored the constructor would
  * not recognize dates by another one: a deep clone then turns a date into `{}`.
  */
 export type Traps = "functions" | "all";
@@ -26,8 +27,8 @@ export function installFunctionTraps(): void {
 }
 
 /**
- * For generated code. Replaces the global `Date` and `fetch`, so that handlers get the time of
- * their entry, and cannot fetch. Outside of handlers both behave as before.
+ * For generated code. Replaces the global `Date` and the ways to the network, so that handlers get the time of their entry,
+ * and send nothing. Outside of handlers they behave as before.
  */
 export function installStrictDate(): void {
   if (setTraps("all") !== undefined) syncBuiltinESMExports();
@@ -42,7 +43,7 @@ export function setTraps(which: Traps): (() => void) | undefined {
   if (wrappers.has(Date) || (which === "functions" && wrappers.has(Date.now))) return undefined;
   const removals = functionTraps.map((trap) => trap.set());
   if (which === "all") {
-    removals.push(fetchTrap.set());
+    removals.push(...networkTraps.map((trap) => trap.set()));
     removals.push(replaceDate(() => dateTrap.set()));
   }
   return () => {
@@ -64,8 +65,6 @@ export function replaceDate(replace: () => (() => void) | undefined): () => void
     restoreDate?.();
   };
 }
-
-type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
 /** One method or getter of the platform. */
 class Trap {
@@ -152,15 +151,6 @@ function randomTraps(owner: object, ownerName: string, names: readonly string[])
   });
 }
 
-function observedFetch(real: AnyFunction): AnyFunction {
-  return function wrapper(...args) {
-    const refusal = currentOrigin()?.refuseFetch?.(wrapper);
-    if (refusal === undefined) return real.apply(this, args);
-    // A loop that retries without a pause would otherwise block the server, live and in each replay.
-    return delay(FETCH_REFUSAL_MS, undefined, { ref: false }).then(() => Promise.reject(refusal));
-  };
-}
-
 function observedNow(real: AnyFunction): AnyFunction {
   return function now() {
     return observedTime("Date.now()", real() as number, now);
@@ -198,7 +188,6 @@ function isObserved(): boolean {
   return platformState().observer !== undefined;
 }
 
-const FETCH_REFUSAL_MS = 100;
 const RANDOM_FUNCTIONS = [
   "randomUUID",
   "randomUUIDv7",
@@ -211,7 +200,11 @@ const RANDOM_FUNCTIONS = [
 ];
 
 const dateTrap = new Trap(() => globalThis, "Date", observedDate);
-const fetchTrap = new Trap(() => globalThis, "fetch", observedFetch);
+const networkTraps = [
+  new Trap(() => globalThis, "fetch", refusingFetch),
+  new Trap(() => Agent.prototype, "addRequest", refusingRequest),
+  new Trap(() => Socket.prototype, "connect", refusingConnect),
+];
 const functionTraps = newFunctionTraps();
 
 installFunctionTraps();

@@ -18,13 +18,13 @@ export class HandlerOrigin implements Origin {
   }
 
   failed(error: unknown): void {
-    // Such a fault has failed its call or its `fetch`, and was reported then.
+    // Such a fault has failed its call or its request, and was reported then.
     if (!(error instanceof HandlerFault)) this.#report(`${this.#path} ${FAILED}`, error);
   }
 
   /** The call goes on, because a logger may send its lines in batches, and each member would then fail another call. */
-  refuseFetch(wrapper: Wrapper): Error {
-    const problem = `${this.#path} ${FETCHES}`;
+  refuseNetwork(what: string, wrapper: Wrapper): Error {
+    const problem = `${this.#path} ${what}, ${SENDS_NOTHING}`;
     const error = unreadFaultAt(problem, wrapper);
     // An event reads the stack, which runs regular expressions and the program's code. That could change the call's result.
     inOrigin(undefined, () => inMicrotask(() => this.#report(problem, error)));
@@ -41,5 +41,5 @@ export class HandlerOrigin implements Origin {
 }
 
 const FAILED = "has left work behind, which has failed. A handler cannot await, so add a job for such work";
-const FETCHES =
-  "calls fetch(), which sends nothing, because each member and each replay would send it again: add a job";
+const SENDS_NOTHING =
+  "which sends nothing, because each member and each replay would send it again: add a job. If the request is a route's or a job's, keep the handler from calling the debounced function or the queue that they share";
