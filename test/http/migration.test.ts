@@ -26,6 +26,7 @@ describe("a command that meets a closed table", () => {
     const { server, built, runs, stall, finish } = await startMigratingClub();
     await using client = await connect({ members: { a: server.address }, codec: built.clientCodec(1) });
     await stall();
+    const earlier = runs.length;
     const submit = (n: number) => client.submit({ type: "Run", n }, n % 3 === 0 ? { idempotencyKey: `${n}` } : {});
     const calls = [7, 100, 8, 102].map(submit);
     await expect.poll(() => runs.filter((n) => n === 7).length).toBeGreaterThan(1);
@@ -33,7 +34,7 @@ describe("a command that meets a closed table", () => {
     await finish();
     await Promise.all(calls);
     expect(runs.slice(runs.lastIndexOf(7))).toEqual([7, 100, 8, 102, 9, 101]);
-    expect(new Set(runs.slice(3, runs.lastIndexOf(7)))).toEqual(new Set([7]));
+    expect(new Set(runs.slice(earlier, runs.lastIndexOf(7)))).toEqual(new Set([7]));
   });
 
   test("fails when its time is over, and the next one goes on", async () => {

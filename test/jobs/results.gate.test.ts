@@ -91,14 +91,16 @@ commands: { Add: {} }
 jobs: { Scan: { args: { name: string }, returns: { pages: int } } }
 `;
   const build = await (await Project.released(schema)).build();
-  const [ran, failed]: [string[], string[]] = [[], []];
+  const ran: string[] = [];
+  // The first call of a handler runs twice.
+  const failed = new Map<number, string>();
   let isBroken = true;
   const Scan = {
     splitOnFailure: true,
     combine: (jobs: Untyped[]) => ({ type: "Scan", name: jobs.map(({ name }) => name).join("+") }),
-    failed({ name }: Untyped) {
+    failed({ name }: Untyped, _: string, { id }: Untyped) {
       if (isBroken) throw new TypeError("a bug");
-      failed.push(name);
+      failed.set(id, name);
     },
   };
   const Add = (_: unknown, { jobs }: Untyped) => {
@@ -129,7 +131,7 @@ jobs: { Scan: { args: { name: string }, returns: { pages: int } } }
   // The stored failure is tried again after the restart, and must still be final then.
   isBroken = false;
   await start();
-  await expect.poll(() => failed).toEqual(failures);
+  await expect.poll(() => [...failed.values()]).toEqual(failures);
   expect(ran).toEqual(runs);
 });
 

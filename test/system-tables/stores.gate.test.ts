@@ -203,7 +203,7 @@ test("refuseEntries keeps a timer for the operator, without a call of its handle
   expect(tick).not.toHaveBeenCalled();
   while (server.appliedIndex < (refuseEntries.at(-1) ?? 0)) await run(() => {}).catch(() => {});
   await server.order({ type: "ChangeTimers", action: "Retry", names: ['["tick",1]'] }, "ann");
-  await vi.waitFor(() => expect(tick).toHaveBeenCalledOnce());
+  await vi.waitFor(() => expect(new Set(tick.mock.calls.map(([, { id }]) => id)).size).toBe(1));
 });
 
 describe("a migration on a server", () => {

@@ -65,6 +65,7 @@ export class MachineCalls {
       unbuiltIndexes: () => parts.entry.unbuiltIndexes,
       nextId: () => parts.service.nextId(),
       returnIds: (count) => parts.service.skipIds(-count),
+      stagedChanges: () => staged.changes,
       commitChanges: () => staged.commit(),
       report: (where, error) => {
         const { index, effects } = parts.entry;

@@ -69,6 +69,11 @@ export class StagedChanges {
     this.#parts = parts;
   }
 
+  /** The changes so far. `commit` and `drop` leave the returned list as it is. */
+  get changes(): readonly unknown[] {
+    return this.#changes;
+  }
+
   hasRoom(session: Session): boolean {
     return session.outbox.length + (this.#promised.get(session) ?? 0) < this.#parts.limits.serverRequestsPendingMax;
   }

@@ -42,6 +42,8 @@ export interface SystemCalls {
   nextId(): number;
   /** Lets later calls have the last `count` ids again. */
   returnIds(count: number): void;
+  /** The sends, jobs and timers that await the end of the call, as values that can be compared. */
+  stagedChanges(): readonly unknown[];
   /** Lets the changes so far take effect, so that `discard` no longer drops them. */
   commitChanges(): void;
   /** Reports an error after which the call goes on. */

@@ -44,6 +44,7 @@ import type { ActiveVersion } from "./snapshots/snapshot-facts.ts";
 import { restored, UnreadableTablesError, viewOf, viewWith } from "./snapshots/table-snapshots.ts";
 import { CursorCiphers } from "./tables/cursor-cipher.ts";
 import { Database } from "./tables/database.ts";
+import type { Effects } from "./transactions/first-calls.ts";
 import { type ReadingContext, readingContext } from "./transactions/reading-context.ts";
 import type { ServiceEvents } from "./transactions/service-events.ts";
 import { ServiceJobs } from "./transactions/service-jobs.ts";
@@ -156,7 +157,8 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
       definition.conversions.runner = () => (this.#database().meter ? undefined : this.#current.calls.runner);
   }
 
-  apply(bytes: Uint8Array, context: CommandContext): Uint8Array {
+  /** `first` is given if this repeats the first call of a handler. */
+  apply(bytes: Uint8Array, context: CommandContext, first?: Effects): Uint8Array {
     const messages = this.#messages;
     const { calls } = this.#current;
     const schemaVersion = this.schemaVersionOf(context.version);
@@ -166,7 +168,11 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
     const tables = calls.database.tables as Context["tables"];
     const caller = this.#guard?.check(command, session, { schemaVersion, context });
     let outcome: CallOutcome = "threw";
+    let toRepeat: Effects | undefined;
     const handler = this.#functions.commands.get(command.type);
+    const isChecked = handler?.isRepeatable === true;
+    // The command's bytes are views, which the handler may change before it runs a second time.
+    const unchanged = isChecked ? bytes : new Uint8Array(bytes);
     calls.begin(context, schemaVersion);
     try {
       const own = {
@@ -191,14 +197,17 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
       // A refusal undoes the command's changes, so the handlers `changed` have nothing to follow.
       if (!isRefusal) calls.followChanges(own);
       calls.database.rethrowClosed();
+      if (!isChecked && (!isRefusal || first !== undefined)) toRepeat = calls.checkFirstCall(first, result);
       outcome = isRefusal ? "refused" : "answered";
-      return result;
+      if (toRepeat === undefined) return result;
     } catch (error) {
       throw thrownIn(command.type, calls.failedWith(error));
     } finally {
-      calls.end(outcome === "answered");
-      calls.runner.settled(handler, outcome);
+      calls.end(outcome === "answered" && toRepeat === undefined);
+      if (toRepeat === undefined) calls.runner.settled(handler, outcome);
     }
+    // A program may have wrapped `apply`, and its wrapper must see the command once.
+    return TableService.prototype.apply.call(this, unchanged, context, toRepeat);
   }
 
   query(bytes: Uint8Array, context?: QueryContext): Uint8Array {

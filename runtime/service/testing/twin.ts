@@ -47,7 +47,8 @@ export class Twin {
 
   constructor(first: TestMember, make: () => StateMachine, codec: ClientCodec, isAbroad: boolean) {
     this.#first = first;
-    this.#make = make;
+    withoutFirstCallChecks(first.stateMachine);
+    this.#make = () => withoutFirstCallChecks(make());
     this.#codec = codec;
     this.#usesOtherLocale = isAbroad;
     this.#plan = new CheckPlan(isPlainService(first.stateMachine));
@@ -212,6 +213,12 @@ interface Step {
   readonly type: "change" | keyof typeof CHANGED_BY;
   run(member: TestMember): unknown;
   renew?(member: TestMember): void;
+}
+
+/** The twin finds the same bugs, and can say what has differed. */
+function withoutFirstCallChecks(machine: StateMachine): StateMachine {
+  migratorOf(machine)?.skipFirstCallChecks();
+  return machine;
 }
 
 /** Whether `service()` has made it, and no code has wrapped or replaced one of its methods. */

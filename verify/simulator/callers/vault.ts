@@ -1,3 +1,4 @@
+import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import { type Service, service } from "../../../runtime/service/machine/index.ts";
 import type { Act, Claims, QueryMessage } from "./generated/messages.ts";
 import { definition, type Types } from "./generated/service.ts";
@@ -33,7 +34,7 @@ export function vault(hasTenants: boolean, witness?: HandlerWitness): Service<Ty
       witness?.done(kind, session.user ?? ""),
     failed() {},
   });
-  return service(definition, {
+  const made = service(definition, {
     caller: (proven, { user = "", tables }) => (tables.suspensions.has(user) ? undefined : proven),
     ...(hasTenants && { tenantOf: ({ tenant }: Claims) => String(tenant) }),
     allow: {
@@ -69,6 +70,9 @@ export function vault(hasTenants: boolean, witness?: HandlerWitness): Service<Ty
     },
     work: { Charge: job("Charge"), Export: job("Export") },
   });
+  // A witness counts the calls.
+  if (witness !== undefined) migratorOf(made)?.skipFirstCallChecks();
+  return made;
 }
 
 /** A second implementation of the rules, on plain values. `ask` is a command, a query or a job type. */

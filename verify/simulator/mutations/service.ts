@@ -14,8 +14,15 @@ const ofTables: readonly Mutation[] = [
     name: "refusal-keeps-rows",
     doc: "a command that is refused by a value keeps its changes",
     file: "../service/machine/service.ts",
-    original: 'calls.end(outcome === "answered");',
-    mutated: 'calls.end(outcome !== "threw");',
+    original: 'calls.end(outcome === "answered" &&',
+    mutated: 'calls.end(outcome !== "threw" &&',
+  },
+  {
+    name: "first-call-kept",
+    doc: "the first run of a handler's first command is committed, and not only its repetition",
+    file: "../service/machine/service.ts",
+    original: " && toRepeat === undefined);",
+    mutated: ");",
   },
   {
     name: "refusal-keeps-actions",

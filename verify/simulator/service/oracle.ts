@@ -1,4 +1,5 @@
 import type { LogRecord } from "../../../generated/log/messages.ts";
+import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import {
   type AppliedEntry,
   ReplicatedState,
@@ -64,6 +65,8 @@ export class ServiceOracle implements SessionOracle {
   constructor(world: World) {
     this.#world = world;
     this.depot = new Depot(recording(this.#calls, () => this.replicated.jobs.lastWorkId));
+    // The members repeat their first calls, which must leave no trace in their states.
+    migratorOf(this.depot.machine)?.skipFirstCallChecks();
     this.replicated = new ReplicatedState(this.depot.machine);
     this.#attempts = new Attempts(this.replicated, world);
   }

@@ -48,7 +48,7 @@ export class Member {
   constructor(cluster: Cluster, zones: ZoneData, disk: SimulatedDisk | undefined) {
     this.disk = disk;
     this.#cluster = cluster;
-    this.#office = new Office(cluster.plan);
+    this.#office = new Office(cluster.plan, cluster.plan.seed % 2 === 0);
     this.state = new TestMember(this.#office.machine, cluster.limits);
     const host = {
       disk,

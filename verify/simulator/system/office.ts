@@ -1,3 +1,4 @@
+import { migratorOf } from "../../../runtime/protocol/replicated/migrator.ts";
 import { isLockedTable } from "../../../runtime/protocol/shared/locked-tables.ts";
 import {
   DuplicateError,
@@ -40,8 +41,11 @@ export class Office {
   /** The handlers write their notes on the present entry here. The shell empties the list before each entry. */
   readonly notes: Note[] = [];
   readonly #plan: Plan;
+  /** Where the notes of each call in the present entry begin. */
+  readonly #firstNotes = new Map<string, number>();
 
-  constructor(plan: Plan) {
+  /** With `repeatsCalls`, each call runs twice like a handler's first, and otherwise none does. */
+  constructor(plan: Plan, repeatsCalls: boolean) {
     this.#plan = plan;
     this.machine = service(definition, this.#handlers(), {
       version: 3,
@@ -49,6 +53,8 @@ export class Office {
       schemaVersionOf: (version) => (version < 3 ? 1 : 2),
     });
     if (plan.hasBatches) withBatchedMigrations(this.machine);
+    for (const handler of migratorOf(this.machine)?.watchCalls({ began() {}, ended() {} }) ?? [])
+      Object.defineProperty(handler, "isRepeatable", { get: () => !repeatsCalls, set() {} });
   }
 
   #handlers(): Handlers<Types> {
@@ -64,7 +70,12 @@ export class Office {
       this.#act(context, event, 1);
     });
     return {
-      commands: { Act: (_, context) => ({ type: this.#act(context, "", 5).happens(0.1) ? "Refused" : "Done" }) },
+      commands: {
+        Act: (_, context) => {
+          this.#begin(context, "command");
+          return { type: this.#act(context, "", 5).happens(0.1) ? "Refused" : "Done" };
+        },
+      },
       timers: {
         tick: this.#event((key, context) => {
           this.#note(context, { type: "fired", key, dueAt: context.dueAtUnixMs });
@@ -129,6 +140,7 @@ export class Office {
    */
   #event<Arguments extends unknown[]>(handler: (...given: Arguments) => void): (...given: Arguments) => void {
     return (...given) => {
+      this.#begin(given.at(-1) as Context, JSON.stringify(given.slice(0, -1)));
       const { length } = this.notes;
       try {
         handler(...given);
@@ -137,6 +149,12 @@ export class Office {
         throw error;
       }
     };
+  }
+
+  /** A call that runs again replaces its notes. Several events can have one id if they have waited for a migration. */
+  #begin({ id, workId }: Context & { readonly workId?: number }, event: string): void {
+    if (this.notes.length === 0) this.#firstNotes.clear();
+    this.notes.length = this.#firstNotes.getOrInsert(`${id} ${workId} ${event}`, this.notes.length);
   }
 
   /** Takes some random steps, and may throw afterwards. It does not touch the job `spared`. */

@@ -35,7 +35,7 @@ export class Witness {
   readonly #sessions = new Set<string>();
 
   constructor(plan: Plan, limits: ReplicatedLimits, observer: Observer) {
-    this.#office = new Office(plan);
+    this.#office = new Office(plan, false);
     this.#observer = observer;
     this.state = new TestMember(this.#office.machine, limits);
   }

@@ -15,6 +15,8 @@ import { RunningCall } from "./running-call.ts";
 export class HandlerRunner {
   /** The budget that the handlers `changed` of the running transaction count against. Without one, each has its own. */
   causing: Allowance | undefined;
+  /** The handler of the running transaction's command or event, unless it is known to be repeatable. */
+  unchecked: Handler | undefined;
   /** The context of the call in the log to which a conversion belongs. */
   applying: ApplyContext | undefined;
   readonly #table: HandlerTable;
@@ -124,11 +126,14 @@ export class HandlerRunner {
     return remove;
   }
 
-  #allowanceOf({ kind, path, budget }: Handler): Allowance {
+  #allowanceOf(handler: Handler): Allowance {
+    const { kind, path, budget } = handler;
     if (kind === "changed" && this.causing !== undefined) return this.causing;
     const allowance = new Allowance(path, budget);
     // The changes of a migration are followed for a whole batch, whose size its author does not choose.
-    if (kind === "command" || kind === "timer" || kind === "jobResult" || kind === "session") this.causing = allowance;
+    if (kind !== "command" && kind !== "timer" && kind !== "jobResult" && kind !== "session") return allowance;
+    this.causing = allowance;
+    if (!handler.isRepeatable) this.unchecked = handler;
     return allowance;
   }
 }

@@ -15,6 +15,8 @@ import { RecentCalls } from "./recent-calls.ts";
 export interface Handler extends HandlerName {
   readonly budget: TableUse;
   readonly origin: HandlerOrigin;
+  /** Whether a call has given the same result twice in this process; see first-calls.ts. */
+  isRepeatable: boolean;
   /** The object with the function. It is looked up for each call, because a test may replace handlers later. */
   holder(): Section | undefined;
 }
@@ -130,7 +132,7 @@ export class HandlerTable {
     const given = this.#budgets[path];
     const budget = given === undefined ? DEFAULT_BUDGET : completeBudget(path, given);
     const origin = new HandlerOrigin(path, this.watchers);
-    const handler = { number: this.all.length, kind, path, name, budget, origin, holder };
+    const handler = { number: this.all.length, kind, path, name, budget, origin, isRepeatable: false, holder };
     this.all.push(handler);
     return handler;
   }

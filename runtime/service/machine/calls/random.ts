@@ -18,18 +18,26 @@ export interface Random {
   uuid(): string;
 }
 
-/**
- * Creates `context.random`. `contextOf` returns the context of the running transaction. Logs depend on how each function turns
- * the key stream into its value, so that can never change.
- */
-export function randomOf(contextOf: () => ApplyContext): Random {
-  const streams = new WeakMap<ApplyContext, Cipheriv>();
-  const take = (length: number): Buffer => {
-    const context = contextOf();
-    const stream = streams.get(context) ?? keyStream(context);
-    streams.set(context, stream);
-    return stream.update(new Uint8Array(length));
-  };
+/** The bytes behind `context.random`. Each call of the state machine has a stream of its own. */
+export class RandomStreams {
+  readonly #streams = new WeakMap<ApplyContext, { readonly cipher: Cipheriv; position: number }>();
+
+  take(context: ApplyContext, length: number): Buffer {
+    const stream = this.#streams.getOrInsertComputed(context, () => ({ cipher: keyStream(context), position: 0 }));
+    stream.position += length;
+    return stream.cipher.update(new Uint8Array(length));
+  }
+
+  /** Lets the call take its last bytes again. */
+  rewind(context: ApplyContext, length: number): void {
+    const stream = this.#streams.get(context);
+    this.#streams.delete(context);
+    if (stream !== undefined) this.take(context, stream.position - length);
+  }
+}
+
+/** Creates `context.random`. Logs depend on how each function turns the bytes into its value, so that can never change. */
+export function randomOf(take: (length: number) => Buffer): Random {
   const take53Bits = () => Number(take(8).readBigUInt64BE() >> 11n);
   return {
     number: () => take53Bits() / 2 ** 53,

@@ -79,9 +79,14 @@ export class SystemTimers {
   fired(name: string, context: ApplyContext & Partial<WithSystemCalls>): void {
     const { definition, functions } = this.#calls.code;
     const failed = this.#tables.failedTimers.get(name);
-    let schedule = this.#tables.schedules.get(name);
-    let dueAtUnixMs = failed?.dueAt ?? context.dueAtUnixMs ?? context.atUnixMs;
+    const stored = {
+      schedule: this.#tables.schedules.get(name),
+      dueAtUnixMs: failed?.dueAt ?? context.dueAtUnixMs ?? context.atUnixMs,
+    };
+    let { schedule, dueAtUnixMs } = stored;
     const handle = (own: Context) => {
+      // The transaction may run twice.
+      ({ schedule, dueAtUnixMs } = stored);
       this.#failures.waiting.checkOpen(name, "timer");
       this.#failures.forgetTimer(name);
       if (failed?.events !== undefined) return this.#tell(failed.events, own);

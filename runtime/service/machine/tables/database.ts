@@ -324,6 +324,11 @@ export class Database {
     return replaced;
   }
 
+  /** Whether the running call has changed a row. */
+  get hasChanges(): boolean {
+    return this.#hasChanges;
+  }
+
   /** Opens the tables for changes, until `commit` or `rollBack`. */
   begin(context: ApplyContext, version: number): void {
     this.#writer = { context, version };

@@ -4,7 +4,7 @@ import type { ApplyContext, WorkContext, WorkId, WorkOptions } from "../../../pr
 import { type SystemCalls, systemCallsOf } from "../../../protocol/replicated/system-calls.ts";
 import { ownError } from "../../../protocol/shared/own-errors.ts";
 import { checkKeys, flag } from "../../../shared/shell/check-options.ts";
-import { type Random, randomOf } from "../calls/random.ts";
+import { type Random, RandomStreams, randomOf } from "../calls/random.ts";
 import { existsIn, type Message, type TimerDefinition } from "../definition.ts";
 import { ignoresCancelOptions } from "../old-formats/former-rules.ts";
 import { requireSystemTables } from "../old-formats/without-system-tables.ts";
@@ -28,6 +28,9 @@ export class ServiceActions implements Actions {
   readonly random: Random;
   /** The number of ids that the running transaction has drawn. */
   #drawnIds = 0;
+  /** The same for random bytes. */
+  #drawnBytes = 0;
+  readonly #streams = new RandomStreams();
   /** The running transaction notes each id that it draws or gives to a job, so that a field too narrow for one gets its advice. */
   readonly #newIds: number[] = [];
   readonly #calls: Transactor;
@@ -37,7 +40,11 @@ export class ServiceActions implements Actions {
     const { definition, messages } = calls.code;
     this.#calls = calls;
     this.#rules = rules;
-    this.random = randomOf(() => calls.context);
+    this.random = randomOf((length) => {
+      const bytes = this.#streams.take(calls.context, length);
+      this.#drawnBytes += length;
+      return bytes;
+    });
     this.timers = Object.fromEntries(definition.timers.map((timer) => [timer.name, this.#timer(timer)]));
     const work: Actions["work"] = {
       add: (job: Message, options?: WorkOptions & JobKeyOption) => this.#noted(this.#addWithKey(job, options)),
@@ -66,8 +73,9 @@ export class ServiceActions implements Actions {
   };
 
   /** Call this when a transaction begins. */
-  forgetIds(): void {
+  forgetDraws(): void {
     this.#drawnIds = 0;
+    this.#drawnBytes = 0;
     if (this.#newIds.length > 0) this.#newIds.length = 0;
   }
 
@@ -83,6 +91,12 @@ export class ServiceActions implements Actions {
    */
   returnIds(): void {
     if (this.#drawnIds > 0) systemCallsOf(this.#calls.context).returnIds(this.#drawnIds);
+  }
+
+  /** Lets a repetition of the running transaction draw the same ids and random values. */
+  returnDraws(): void {
+    this.returnIds();
+    if (this.#drawnBytes > 0) this.#streams.rewind(this.#calls.context, this.#drawnBytes);
   }
 
   #noted(id: number): number {

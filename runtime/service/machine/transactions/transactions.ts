@@ -13,6 +13,7 @@ import type { Context, ServiceCode } from "../service-code.ts";
 import { SystemRules } from "../system/system-rules.ts";
 import type { Database } from "../tables/database.ts";
 import type { Row } from "../tables/stored-table.ts";
+import { checkRepeated, type Effects, effectsOf } from "./first-calls.ts";
 import { ServiceActions } from "./service-actions.ts";
 import type { Transactor } from "./transactor.ts";
 
@@ -59,11 +60,12 @@ export class Transactions implements Transactor {
     return this.runner.call(handler, this.context, args);
   }
 
-  run(context: ApplyContext, body: (own: Context) => unknown): void {
+  run(context: ApplyContext, body: (own: Context) => unknown, first?: Effects): void {
     const { id, index, version, atUnixMs } = context;
     const { timers, work, send, random, newId } = this.actions;
     const tables = this.database.tables as Context["tables"];
     let isKept = false;
+    let toRepeat: Effects | undefined;
     this.begin(context, this.code.schemaVersionOf(version));
     try {
       const own = { id, newId, index, version, atUnixMs, tables, timers, work, jobs: work, send, random };
@@ -71,20 +73,36 @@ export class Transactions implements Transactor {
       if (this.database.opensAll) this.system.migrations.endTransaction(() => this.followChanges(own));
       else this.followChanges(own);
       this.database.rethrowClosed();
-      isKept = true;
+      toRepeat = this.checkFirstCall(first, undefined);
+      isKept = toRepeat === undefined;
     } catch (error) {
       throw this.failedWith(error);
     } finally {
       this.end(isKept);
     }
+    if (toRepeat !== undefined) this.run(context, body, toRepeat);
+  }
+
+  /**
+   * Call this before a transaction is committed. If it returns effects, roll the transaction back, run it again, and pass those
+   * as `first`. See first-calls.ts.
+   */
+  checkFirstCall(first: Effects | undefined, answer: Uint8Array | undefined): Effects | undefined {
+    const { unchecked } = this.runner;
+    if (unchecked === undefined) return undefined;
+    const effects = effectsOf(this.database, this.context, answer);
+    if (first !== undefined) return void checkRepeated(unchecked, first, effects);
+    if (effects !== undefined) this.actions.returnDraws();
+    return effects;
   }
 
   begin(context: ApplyContext, schemaVersion: number): void {
     this.#context = context;
     this.schemaVersion = schemaVersion;
     this.database.activeVersion = context.version;
-    this.actions.forgetIds();
+    this.actions.forgetDraws();
     this.runner.causing = undefined;
+    this.runner.unchecked = undefined;
     this.runner.applying = context;
     this.database.begin(context, schemaVersion);
     if (this.hasRemovals) setRemovalScope(this);

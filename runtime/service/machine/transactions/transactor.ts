@@ -13,7 +13,7 @@ export interface Transactor {
   schemaVersion: number;
   /** Calls a handler in the running transaction. */
   call(handler: Handler | undefined, ...args: readonly unknown[]): unknown;
-  /** Runs a transaction, and undoes its changes if `body` throws. */
+  /** Runs a transaction, and undoes its changes if `body` throws. If `body` calls the handler of an event, it may run twice. */
   run(context: ApplyContext, body: (own: Context) => unknown): void;
   /** Calls the handlers `changed` for the rows that the transaction has changed so far, and for those that they change. */
   followChanges(own: Context): void;

@@ -149,6 +149,10 @@ export class ServiceMigrator implements Migrator {
       this.#code.definition.conversions?.takeFunctionsOf(definition.conversions);
   }
 
+  skipFirstCallChecks(): void {
+    for (const handler of this.#code.functions.all) handler.isRepeatable = true;
+  }
+
   supervise(supervisor: CallSupervisor): Supervision {
     this.#code.functions.supervisor = supervisor;
     return { handlers: this.#code.functions.all, outsideHandler };
