@@ -7,6 +7,7 @@ import { migratorOf } from "../protocol/replicated/migrator.ts";
 import type { StateMachine } from "../protocol/replicated/state-machine.ts";
 import type { ServerOptions } from "../server/options.ts";
 import type { Server } from "../server/server.ts";
+import type { Logger } from "../shared/telemetry/logging.ts";
 import { EngineError } from "../storage/engine/consensus.ts";
 import { lmdbEngine } from "../storage/engine/lmdb/index.ts";
 import { createMemoryTransport } from "../transport/memory.ts";
@@ -43,9 +44,19 @@ export class StoreCopy {
       transport: createMemoryTransport(),
       engine: lmdbEngine({ directory: this.directory, mustExist: true }),
       snapshotAtStop: false,
-      logger: lineLogger(settings, process.stderr),
+      logger: withoutFailure(lineLogger(settings, process.stderr)),
     };
   }
+}
+
+/** The error that stops the server is the command's verdict, which it prints last. */
+function withoutFailure(logger: Logger): Logger {
+  return {
+    ...logger,
+    error(fields, message) {
+      if (Reflect.get(fields, "event") !== "failed") logger.error(fields, message);
+    },
+  };
 }
 
 /** A start can succeed, and continue a migration that never ends. */

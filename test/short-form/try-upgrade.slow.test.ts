@@ -65,6 +65,7 @@ async function writeServer(project: Project, handlers = "", options = "{}"): Pro
 interface Ending {
   readonly status: unknown;
   readonly stdout: string;
+  readonly stderr: string;
   readonly lastLine: string;
 }
 
@@ -76,7 +77,7 @@ async function runServer(project: Project, args: readonly string[], variables: o
   const ending = await new Promise<Ending>((resolve) =>
     execFile(process.execPath, [...sourceFlags, "server.ts", ...args], options, (error, stdout, stderr) => {
       const lastLine = (error ? stderr : stdout).trim().split("\n").at(-1) ?? "";
-      resolve({ status: error?.code ?? error?.signal ?? 0, stdout, lastLine });
+      resolve({ status: error?.code ?? error?.signal ?? 0, stdout, stderr, lastLine });
     }),
   );
   expect(readdirSync(env.TMPDIR).join()).not.toContain("hawser-upgrade");
@@ -180,6 +181,7 @@ test("a failure has the words of the real start", { timeout: TIMEOUT_MS }, async
     const real = await runServer(project, []);
     expect(real).toMatchObject(ending(2, reason));
     expect(tried).toMatchObject({ status: 1 });
+    expect(tried.stderr.split("\n").filter((line) => reason.test(line))).toEqual([tried.lastLine]);
     // The store has entries after the backup, and their number depends on timing.
     const asOfBackup = real.lastLine.replace(/(?<=snapshot of entry )\d+/, String(backup.index));
     expect(tried.lastLine).toBe(`The upgrade fails: ${asOfBackup}`);
