@@ -5,8 +5,10 @@ import { versionsOf } from "../../../protocol/replicated/machine-versions.ts";
 import { FOR_ROLLBACK, oldestServed } from "../../../protocol/replicated/migrator.ts";
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
 import { capabilityOf } from "../../../protocol/shared/job-names.ts";
+import { ownError } from "../../../protocol/shared/own-errors.ts";
 import { withSoleAnswer } from "../../../protocol/shared/payload-codec.ts";
 import { checkKeys, describe } from "../../../shared/shell/check-options.ts";
+import { hasFormerRules } from "../../../wire/stored-rules.ts";
 import { checkDefinition, plainHandlers } from "../check-service.ts";
 import { ConversionFunctions } from "../conversions/functions.ts";
 import type { ServiceDefinition } from "../definition.ts";
@@ -137,7 +139,15 @@ function withSoleAnswers(handlers: Sections[string] = {}, { soleAnswers }: Short
   const wrapped = Object.entries(handlers).map(([name, handler]) => {
     const type = soleAnswers[name];
     if (typeof handler !== "function" || type === undefined) return [name, handler];
-    return [name, (args: unknown, context: unknown) => withSoleAnswer(type, handler.call(handlers, args, context))];
+    return [name, (args: unknown, context: unknown) => answerOf(name, type, handler.call(handlers, args, context))];
   });
   return Object.fromEntries(wrapped);
+}
+
+function answerOf(call: string, type: string, returned: unknown): unknown {
+  const answer = withSoleAnswer(type, returned);
+  // An error would pass for an answer without fields, and the command would take effect.
+  if (answer !== returned && returned instanceof Error && !hasFormerRules())
+    throw ownError(new TypeError(`${call} returned an error: throw it, or return a refusal of the schema`));
+  return answer;
 }

@@ -1,0 +1,38 @@
+import { startServer } from "hawser/server";
+import { lmdbEngine } from "hawser/server/lmdb";
+import { expect, onTestFinished, test } from "vitest";
+import { newDirectory } from "../support/directories.ts";
+import { Project, type Untyped } from "../support/short-project.ts";
+
+const schema = `service: shop
+tables: { payments: { fields: { id: int } } }
+commands: { Pay: { args: { id: int }, refuses: Declined } }
+`;
+
+function Pay({ id }: Untyped, { tables }: Untyped) {
+  tables.payments.put({ id });
+  return Object.assign(new Error("declined"), id === 3 ? { type: "Declined" } : {});
+}
+
+test("a command that returns an error changes nothing, but one of format 5 replays as it was answered", async () => {
+  const build = await new Project(schema).build();
+  const directory = newDirectory();
+  async function start(logFormatMax?: 5) {
+    const options = { memberId: "a", address: "tcp://127.0.0.1:0", snapshotAtStop: false, onReport() {} };
+    const stateMachine = build.service({ commands: { Pay } });
+    const server = await startServer({ ...options, engine: lmdbEngine({ directory }), stateMachine, logFormatMax });
+    const client = await build.connect(server.address);
+    const stop = () => client.$client.close().then(() => server.stop());
+    onTestFinished(stop);
+    return { server, client, stop };
+  }
+  const old = await start(5);
+  expect(await old.client.pay({ id: 1 })).toEqual({ type: "PayResult" });
+  await old.stop();
+
+  const { server, client } = await start();
+  await expect.poll(() => server.status().logFormat).toBe(6);
+  await expect(client.pay({ id: 2 })).rejects.toThrow("the service has a bug");
+  expect(await client.pay({ id: 3 })).toEqual({ type: "Declined" });
+  expect([...(server.inspect()?.rows("payments") ?? [])]).toEqual([{ id: 1 }]);
+});
