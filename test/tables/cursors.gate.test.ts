@@ -24,10 +24,11 @@ beforeEach(async () => {
 const MAILS = ["ann@example.com", "bob@hidden.example", "eve@example.com", "sam@example.com"];
 const REFUSED = "the cursor is not one of this list";
 
-async function start(directory: string, logFormatMax?: 5, address = "tcp://127.0.0.1:0") {
+const isShown = ({ mail }: Untyped): unknown => !mail.includes("hidden");
+
+async function start(directory: string, logFormatMax?: 5, address = "tcp://127.0.0.1:0", filter = isShown) {
   const walked: unknown[] = [];
-  const page = (request: Untyped, { tables }: Untyped) =>
-    tables.people.page(request, { filter: ({ mail }: Untyped) => !mail.includes("hidden"), scanMax: 2 });
+  const page = (request: Untyped, { tables }: Untyped) => tables.people.page(request, { filter, scanMax: 2 });
   const stateMachine = build.service({
     commands: {
       Add({ mails }: Untyped, { tables }: Untyped) {
@@ -79,6 +80,19 @@ test("a plain cursor of format 5 replays, and later serves a timer but no caller
   await expect(client.list({ cursor })).rejects.toThrow(REFUSED);
   await client.walk({ cursor });
   await expect.poll(() => walked).toEqual(rest);
+});
+
+test("an async filter shows no row, and fails a command from format 6 on", async () => {
+  const directory = newDirectory();
+  const filter = async (row: Untyped) => isShown(row);
+  const old = await start(directory, 5, undefined, filter);
+  await old.client.add({ mails: MAILS });
+  await expect(old.client.list({})).rejects.toThrow("the service has a bug");
+  expect(await old.client.first({})).toHaveProperty("next");
+  await old.stop();
+  const { server, client } = await start(directory, undefined, undefined, filter);
+  await expect.poll(() => server.status().logFormat).toBe(6);
+  await expect(client.first({})).rejects.toThrow("the service has a bug");
 });
 
 test("a live list loads again when the log adopts format 6", async () => {

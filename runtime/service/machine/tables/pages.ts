@@ -1,11 +1,13 @@
 /** Reads the pages of a table or an index, and makes their cursors. */
 
 import { decodeCursorMessage, encodeCursorMessage } from "../../../../generated/page-cursor/codec.ts";
+import { refusePromise } from "../../../protocol/replicated/application-bytes.ts";
 import type { HandlerKind } from "../../../protocol/replicated/call-watcher.ts";
 import type { RuleReader } from "../../../protocol/replicated/state-machine.ts";
 import { ownError } from "../../../protocol/shared/own-errors.ts";
 import { checkKeys, describe } from "../../../shared/shell/check-options.ts";
 import { continuedCrc32 } from "../../../wire/index.ts";
+import { hasFormerRules } from "../../../wire/stored-rules.ts";
 import type { TableDefinition } from "../definition.ts";
 import type { CursorCipher } from "./cursor-cipher.ts";
 import type { TreeKey } from "./keys.ts";
@@ -61,6 +63,8 @@ export class Pager {
       if (until === undefined ? load() >= 1 : cost() >= COST_MAX) return false;
       const row = reader.decode(text);
       const isWanted = filter === undefined || filter(row);
+      // A promise would count as true, and show every row.
+      if (!hasFormerRules()) refusePromise(isWanted, "the filter of a page");
       const readBefore = reader.readBytes();
       const item = isWanted ? (map ? map(row) : row) : undefined;
       // What `map` has read is the best guess at what it adds to the answer.
