@@ -1,19 +1,18 @@
-import { createReadStream } from "node:fs";
 import type { BackupInfo } from "../../runtime/operations/backup/backup-file.ts";
 import { messageOf } from "../../runtime/protocol/shared/errors.ts";
 import { findLeader, type Leader, operatorOptions, operatorUsage } from "../cluster/admin-client.ts";
 import { type Command, CommandError, type CommandOutput, parseOptions, usageError } from "../command.ts";
-import { asCommandError, describeBackup, describeStore } from "../describe.ts";
+import { asCommandError, describeBackup } from "../describe.ts";
 import { discreet } from "../discreet-command.ts";
 import { withByteProgress } from "../progress.ts";
-import { type BackupPlace, dropsOutput, intoPlace, type Write } from "./destination.ts";
+import { assertReplaces, type BackupPlace, dropsOutput, intoPlace, type Write } from "./destination.ts";
 
 export const backupCommand: Command = discreet({
   name: "backup",
   summary: "copy the state of a running service into a file",
   usage: `Takes a backup from the leader of a running service, with every answered command, its sessions and its jobs.
 Give the admin endpoints of all members. FILE appears, or is replaced, only when the backup is complete, verified and
-on disk. Only its owner can read it. A backup of another service is not replaced.
+on disk. Only its owner can read it. A backup of another store is not replaced; a restored store counts as the same.
 
 Usage:
   hawser backup URL... --out FILE [--final]
@@ -48,10 +47,9 @@ Example:
     const leader = await findLeader("backup", positionals, values);
     for (const problem of leader.problems) output.printError(problem);
     const take = async ({ write, rehearse }: BackupPlace) => {
-      const former = out === "-" ? undefined : await identityInFile(out);
       const receive = async (into: Write) => {
         const info = await download(leader, into, output);
-        assertSameService(out, former, info.identity);
+        if (out !== "-") await assertReplaces(out, info);
         return info;
       };
       if (!isFinal || leader.isRetired) return receive(write);
@@ -75,24 +73,6 @@ Example:
     return 0;
   },
 });
-
-/**
- * The store that a backup file belongs to; `undefined` if the file is missing, is not a backup, or names no store. Only
- * its beginning is read.
- */
-async function identityInFile(path: string): Promise<BackupInfo["identity"]> {
-  const { readBackup } = await import("../../runtime/operations/backup/backup-file.ts");
-  try {
-    for await (const { info } of readBackup(createReadStream(path))) return info.identity;
-  } catch {}
-  return undefined;
-}
-
-function assertSameService(out: string, former: BackupInfo["identity"], own: BackupInfo["identity"]): void {
-  if (former?.service === undefined || own === undefined || former.service === own.service) return;
-  const problem = `${out} is a backup of another service (${describeStore(former)}) than this one (${describeStore(own)})`;
-  throw new CommandError(`${problem}: name another file, or remove it`);
-}
 
 async function download(leader: Leader, write: Write, output: CommandOutput): Promise<BackupInfo> {
   const { verifyBackup } = await import("../../runtime/operations/backup/backup-file.ts");

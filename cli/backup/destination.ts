@@ -1,5 +1,8 @@
-import { fstatSync, fsync, ftruncateSync, statSync, write } from "node:fs";
+import { createReadStream, fstatSync, fsync, ftruncateSync, statSync, write } from "node:fs";
 import { promisify } from "node:util";
+import type { BackupInfo } from "../../runtime/operations/backup/backup-file.ts";
+import { CommandError } from "../command.ts";
+import { describeStore } from "../describe.ts";
 import { replaceFile } from "../replace-file.ts";
 
 export type Write = (bytes: Uint8Array) => Promise<void>;
@@ -22,6 +25,29 @@ export function dropsOutput(): boolean {
   const output = fstatSync(STANDARD_OUTPUT);
   const isOutput = (path: string) => statSync(path, { throwIfNoEntry: false })?.rdev === output.rdev;
   return output.isCharacterDevice() && ["/dev/null", "/dev/zero"].some(isOutput);
+}
+
+/** A server that has lost its data may start empty. The next scheduled backup must not destroy the only copy of that data. */
+export async function assertReplaces(out: string, { identity: own }: BackupInfo): Promise<void> {
+  const former = await identityInFile(out);
+  if (former === undefined || former.storeId === own?.storeId) return;
+  const other = own === undefined || former.service === own.service ? "store" : "service";
+  const problem = `${out} is a backup of another ${other} (${describeStore(former)}) than this one (${describeStore(own)})`;
+  throw new CommandError(
+    `${problem}. If the server has lost its data, restore that file. Otherwise name another file, or remove it`,
+  );
+}
+
+/**
+ * The store that a backup file belongs to; `undefined` if the file is missing, is not a backup, or names no store. Only
+ * its beginning is read.
+ */
+async function identityInFile(path: string): Promise<BackupInfo["identity"]> {
+  const { readBackup } = await import("../../runtime/operations/backup/backup-file.ts");
+  try {
+    for await (const { info } of readBackup(createReadStream(path))) return info.identity;
+  } catch {}
+  return undefined;
 }
 
 function intoFile<Result>(out: string, fill: (place: BackupPlace) => Promise<Result>): Promise<Result> {

@@ -3,7 +3,7 @@ import { isKeptCheckpoint, keptBackup } from "../../runtime/operations/backup/ke
 import { type CommandOutput, type ExitCode, parseOptions, usageError } from "../command.ts";
 import { asCommandError, describeBackup } from "../describe.ts";
 import { selectedStore, storeOptions } from "../store/store-options.ts";
-import { intoPlace, type Write } from "./destination.ts";
+import { assertReplaces, intoPlace, type Write } from "./destination.ts";
 
 /** `hawser backup --kept`: copies a state that a leader has kept in etcd, or as a checkpoint, into a backup file. */
 export async function copyKept(args: readonly string[], output: CommandOutput): Promise<ExitCode> {
@@ -18,7 +18,11 @@ export async function copyKept(args: readonly string[], output: CommandOutput): 
       "--kept needs --out FILE, and a name with --etcd or a folder ….state. A file ….backup is a backup already",
     );
   const info = await intoPlace(out, async ({ write }) => {
-    const copy = (frames: AsyncIterable<Uint8Array>) => verifyBackup(passedTo(write, frames));
+    const copy = async (frames: AsyncIterable<Uint8Array>) => {
+      const copied = await verifyBackup(passedTo(write, frames));
+      await assertReplaces(out, copied);
+      return copied;
+    };
     if (store?.kind !== "etcd") return copy(keptBackup(name));
     // Loaded on demand, because the etcd client needs packages that a single-machine installation lacks.
     const { withKeptFrames } = await import("../../runtime/storage/engine/inspection/etcd-source.ts");

@@ -70,6 +70,21 @@ test("backup and upgrade refuse the endpoints of two stores, also of an original
   expect([original, copy].map(({ server }) => server.status().isRetired)).toEqual([undefined, undefined]);
 });
 
+test("a server that has lost its data does not replace the backup of that data, and a restored one does", async () => {
+  const { at, backup, restore } = operator();
+  const [lost, empty] = [await start(at("lost"), "bank"), await start(at("empty"), "bank")];
+  await backup(lost.admin.address, "--out", at("b"));
+  const before = readFileSync(at("b"));
+  // A store gets its id with its first entry.
+  const unused = await serve({ operatorToken }, { stateMachine: named("bank") });
+  for (const { admin } of [empty, unused])
+    expect(await backup(admin.address, "--out", at("b"))).toEqual(saying(2, "of another store"));
+  expect(readFileSync(at("b"))).toEqual(before);
+  await restore(at("b"), "--data", at("restored"));
+  const restored = await start(at("restored"), "bank");
+  expect((await backup(restored.admin.address, "--out", at("b"))).code).toBe(0);
+});
+
 test("a backup replaces that of its own service or a file without a name, and never that of another service", async () => {
   const { at, backup } = operator();
   const [warehouse, bank] = [await start(at("one"), "warehouse"), await start(at("two"), "bank")];
