@@ -50,7 +50,7 @@ export interface RunningService {
 export interface StartedService extends RunningService, AsyncDisposable {
   /** Where hawser's own clients connect, with the actual port. */
   readonly address: string;
-  /** Reads the keys, the users, the claims and the certificate again. A file that cannot be used changes nothing, and is logged. */
+  /** Reads the keys, the users, the claims and the certificate again. An invalid entry is left out, an unreadable file changes nothing, and both are logged. */
   reload(): void;
   /**
    * Shuts down gracefully: reports that it is not ready, keeps serving for `shutdownDelayMs`, finishes the jobs and HTTP

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { InvalidArgumentError } from "../protocol/shared/errors.ts";
 import { userNameBytesMax } from "../security/access/visitor.ts";
 import { keyFileText } from "../security/keys/key-file-text.ts";
+import { refuse, type Skip } from "./invalid-entries.ts";
 
 /** The users of a file. */
 export interface Users {
@@ -11,21 +12,26 @@ export interface Users {
 
 /**
  * Reads a file with a line `NAME TOKEN` for each token. A user may have several, so that a token can be replaced
- * without a pause. `#` begins a line of comment. Throws `InvalidArgumentError`, whose message quotes nothing from the
- * file.
+ * without a pause. `#` begins a line of comment. An invalid line is left out if `skip` returns. Errors are
+ * `InvalidArgumentError`s, and quote nothing from the file.
  */
-export function parseUsers(bytes: Uint8Array, fileName: string): Users {
+export function parseUsers(bytes: Uint8Array, fileName: string, skip: Skip = refuse): Users {
   const names = new Map<string, string>();
+  const sharedDigests = new Set<string>();
   for (const [index, line] of keyFileText(bytes, fileName)
     .split(/\r\n?|\n/)
     .entries()) {
     const [name = "", token = "", ...rest] = line.trim().split(/\s+/);
     if (name === "" || name.startsWith("#")) continue;
-    const isTaken = (names.get(digestOf(token)) ?? name) !== name;
+    const digest = digestOf(token);
+    const isTaken = (names.get(digest) ?? name) !== name;
+    if (isTaken) sharedDigests.add(digest);
     const problem = isTaken ? "has the token of another user" : problemOf(name, token, rest);
-    if (problem !== undefined) throw new InvalidArgumentError(`line ${index + 1} of ${fileName} ${problem}`);
-    names.set(digestOf(token), name);
+    if (problem === undefined) names.set(digest, name);
+    else skip(new InvalidArgumentError(`line ${index + 1} of ${fileName} ${problem}`));
   }
+  // Otherwise one of the users with such a token would act as the other.
+  for (const digest of sharedDigests) names.delete(digest);
   return { names: new Set(names.values()), nameOf: (token) => names.get(digestOf(token)) };
 }
 

@@ -93,7 +93,7 @@ test("a request that offers another protocol is answered as usual", async () => 
   expect(await text((await once(asked, "response"))[0])).toContain('"balance":5');
 });
 
-test("SIGHUP reads users and certificate again, and keeps them if a file is wrong", async () => {
+test("SIGHUP reads users and certificate again, and keeps what a mistake does not touch", async () => {
   const [certificates, users] = [new Certificates(), join(directory, "users")];
   const [first, second] = [certificates.sign("first"), certificates.sign("second")];
   writeSecret(users, `ann ${"a".repeat(16)}\n`);
@@ -109,7 +109,7 @@ test("SIGHUP reads users and certificate again, and keeps them if a file is wron
     const [response] = await once(get(`${httpAddress}/openapi.json`, options), "response");
     return `${response.socket.getPeerCertificate().subject.CN} ${response.resume().statusCode}`;
   };
-  writeSecret(users, "bob short");
+  writeSecret(users, `bob short\nann ${"a".repeat(16)}\n`);
   copyFileSync(second.certFile, first.certFile);
   server.signal("SIGHUP");
   expect(await server.logs("reloadFailed")).toMatchObject({

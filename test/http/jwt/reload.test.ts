@@ -1,0 +1,37 @@
+import { writeFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { fileWith, startMirror } from "./stage.ts";
+
+const [ann, bob, cy] = ["a".repeat(16), "b".repeat(16), "c".repeat(16)];
+const claimsOf = (...owners: readonly string[]) =>
+  JSON.stringify(Object.fromEntries(owners.map((owner) => [owner, { roles: [], groups: [] }])));
+
+async function start() {
+  const httpUsers = fileWith(`ann ${ann}\nbob ${bob}\ncy ${cy}`);
+  const callerClaims = fileWith(claimsOf("user ann", "user bob", "user cy"));
+  const mirror = await startMirror({ httpUsers, callerClaims });
+  function reload(path: string, text: string): Promise<readonly number[]> {
+    writeFileSync(path, text);
+    mirror.reload();
+    return mirror.statuses(ann, bob, cy);
+  }
+  return { mirror, httpUsers, callerClaims, reload };
+}
+
+test("a removed user loses access although another line is invalid", async () => {
+  const { mirror, httpUsers, reload } = await start();
+  expect(await reload(httpUsers, `dan short\nbob ${bob}\ncy ${cy}`)).toEqual([401, 200, 200]);
+  expect(mirror.log.filter(({ event }) => event === "reloadFailed")).toMatchObject([
+    { problem: expect.stringContaining("line 1 of") },
+  ]);
+});
+
+test("a token of two users admits neither", async () => {
+  const { httpUsers, reload } = await start();
+  expect(await reload(httpUsers, `ann ${bob}\nbob ${bob}\ncy ${cy}`)).toEqual([401, 401, 200]);
+});
+
+test("removed claims are gone although another entry has an invalid name", async () => {
+  const { callerClaims, reload } = await start();
+  expect(await reload(callerClaims, claimsOf("dan", "user bob", "user cy"))).toEqual([403, 200, 200]);
+});
