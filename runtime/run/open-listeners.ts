@@ -1,3 +1,4 @@
+import type { Lockout } from "../operations/monitoring/problems.ts";
 import { guardOf } from "../protocol/replicated/migrator.ts";
 import { parseCallerContext } from "../protocol/replicated/session.ts";
 import type { Guard } from "../protocol/replicated/state-machine.ts";
@@ -23,7 +24,6 @@ export interface Endpoints {
 
 /** Logs one line for each endpoint: what callers can do there without a token or key, and whether tokens arrive in clear text. */
 export function logEndpoints(endpoints: Endpoints, member: string, logger: Logger): void {
-  const asksForProof = endpoints.http?.hasUsers === true || endpoints.settings.text("curveKeys") !== undefined;
   for (const { door, address, needs, open, exposure, hasProxy = false } of [
     ...clientEndpoints(endpoints),
     ...webEndpoints(endpoints),
@@ -42,20 +42,26 @@ export function logEndpoints(endpoints: Endpoints, member: string, logger: Logge
       `${address} ${text}${ending}`,
     );
   }
-  const hasProofs =
-    asksForProof || endpoints.program.alsoAt !== undefined || typeof endpoints.program.transport === "object";
-  if (!hasProofs && callsOf(endpoints) === NOTHING) {
-    const [users, claims] = (["httpUsers", "callerClaims"] as const).map((name) =>
-      endpoints.settings.usualNameOf(name),
-    );
-    const cure = `give users or keys, for example by ${users} and ${claims}`;
-    const hint = "; only hawser dev admits callers without them, if run has the option devClaims";
-    const others = hasApp(endpoints.program) ? ". Only the program's own jobs and routes can call" : "";
-    logger.warn(
-      { member, event: "nobodyAdmitted" },
-      `no caller can have claims, so every call is refused: ${cure}${hint}${others}`,
-    );
+}
+
+/** Why no caller gets in while no token or key is valid; `undefined` if callers have another way in. */
+export function lockoutOf(endpoints: Endpoints): Lockout | undefined {
+  const { program, settings, http, admitsAnonymous } = endpoints;
+  if (program.alsoAt !== undefined || typeof program.transport === "object") return undefined;
+  const hasOwnCallers = hasApp(program) || program.onRequest !== undefined;
+  const others = hasOwnCallers ? ". Only the program's own jobs and routes can call" : "";
+  const [users, keys, claims] = (["httpUsers", "curveClients", "callerClaims"] as const).map((name) =>
+    settings.usualNameOf(name),
+  );
+  const asksForProof = http?.hasUsers === true || settings.text("curveKeys") !== undefined;
+  if (asksForProof && !admitsAnonymous) {
+    const text = `no user and no client's key is listed, so every call is refused: list one in ${users} or ${keys}${others}`;
+    return { text, hasOwnCallers };
   }
+  if (asksForProof || callsOf(endpoints) !== NOTHING) return undefined;
+  const cure = `give users or keys, for example by ${users} and ${claims}`;
+  const hint = "; only hawser dev admits callers without them, if run has the option devClaims";
+  return { text: `no caller can have claims, so every call is refused: ${cure}${hint}${others}`, hasOwnCallers };
 }
 
 interface Endpoint {

@@ -25,7 +25,7 @@ import { withDevClaims } from "./dev-claims.ts";
 import { refuseIfExportOnly } from "./export-only.ts";
 import { lineFormatOf, lineLogger } from "./line-logger.ts";
 import { clusterFlagsOf, type Membership, membershipOf } from "./membership.ts";
-import { logEndpoints } from "./open-listeners.ts";
+import { type Endpoints, lockoutOf, logEndpoints } from "./open-listeners.ts";
 import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions, serverOptionsIn } from "./options.ts";
 import { membershipOn } from "./own-engine.ts";
 import type { SettingName } from "./setting-table.ts";
@@ -117,7 +117,7 @@ export function prepareService(given: ProgramOptions, settings: Settings, isDev 
       });
       app = appOf(options, server, settings, log);
       probes = web?.serve(server, app, requestLoggerOf(settings, options)) ?? new Probes(server);
-      server.certificateWarnings = () => credentials.certificates.ending().map(({ text }) => text);
+      server.accessFacts = () => credentials.facts();
       admin = await startAdmin({ server, telemetry, probes }, settings, credentials);
       credentials.certificates.watch(membership.memberId, checkObservation({ telemetry: telemetries }, {}).telemetry);
     } catch (error) {
@@ -150,11 +150,8 @@ export function prepareService(given: ProgramOptions, settings: Settings, isDev 
       const loadTables = tableLoaderOf(settings, options);
       await load(server, { settings, certificates: credentials.certificates, log, versions, loadTables });
       const listeners = { addresses: server.addresses, http: web?.endpoint, adminAddress };
-      logEndpoints(
-        { program: options, settings, isDev, admitsAnonymous: server.admitsAnonymous, ...listeners },
-        member,
-        log,
-      );
+      const endpoints = { program: options, settings, isDev, admitsAnonymous: server.admitsAnonymous, ...listeners };
+      reportAccess(endpoints, credentials, member, log);
       app?.start();
       const addresses = { address: server.address, httpAddress: web?.address, adminAddress };
       log.info({ member, event: "serving", ...addresses }, "the server serves");
@@ -162,6 +159,13 @@ export function prepareService(given: ProgramOptions, settings: Settings, isDev 
     };
     return { ...controls, start };
   });
+}
+
+function reportAccess(endpoints: Endpoints, credentials: Credentials, member: string, log: Logger): void {
+  logEndpoints(endpoints, member, log);
+  credentials.lockout = lockoutOf(endpoints);
+  const { lockout } = credentials.facts();
+  if (lockout !== undefined) log.warn({ member, event: "nobodyAdmitted" }, lockout.text);
 }
 
 /** Outside `hawser dev`, a schema that is not released gets a warning, and must not delete stored data. */

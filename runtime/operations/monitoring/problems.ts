@@ -20,7 +20,7 @@ import {
 import type { StrandedJobs } from "./worker-monitor.ts";
 
 /** What the rules decide from. */
-export interface ProblemFacts extends ServerStatus {
+export interface ProblemFacts extends ServerStatus, AccessFacts {
   readonly nowUnixMs: number;
   readonly reachedLimits?: readonly ReachedLimit[];
   readonly strandedJobs?: readonly StrandedJobs[];
@@ -47,7 +47,19 @@ export interface ProblemFacts extends ServerStatus {
   readonly checkpointAdvice?: string | undefined;
   readonly formatObstacle?: string | undefined;
   readonly lacksCopies?: boolean | undefined;
+}
+
+export interface AccessFacts {
   readonly certificateWarnings?: readonly string[] | undefined;
+  /** What the last reload of users, claims, keys and certificates could not use. */
+  readonly reloadProblems?: readonly string[];
+  readonly lockout?: Lockout | undefined;
+}
+
+/** Why the server admits no caller. That may be intended if the program has routes or jobs of its own. */
+export interface Lockout {
+  readonly text: string;
+  readonly hasOwnCallers: boolean;
 }
 
 export interface ProblemKind {
@@ -90,6 +102,7 @@ const IMPAIRED = { severity: "impaired", code: "impaired", scope: "member" } as 
 const FULL = { severity: "impaired", code: "full", scope: "service" } as const;
 const OF_MEMBER = { severity: "problem", scope: "member" } as const;
 const OF_SERVICE = { severity: "problem", scope: "service" } as const;
+const ACCESS = { ...OF_MEMBER, code: "access" } as const;
 const BACKUP = { ...OF_SERVICE, code: "backup" } as const;
 
 const RULES: readonly Rule[] = [
@@ -141,6 +154,12 @@ const RULES: readonly Rule[] = [
   { name: "state_damaged", ...OF_MEMBER, code: "snapshots", find: ({ stateDamage }) => stateDamage },
   { name: "certificate_expires", ...OF_MEMBER, code: "warning", find: (facts) => facts.certificateWarnings },
   { name: "storage_fills_up", ...OF_MEMBER, code: "warning", find: storageProblem },
+  {
+    name: "reload_failed",
+    ...ACCESS,
+    find: ({ reloadProblems }) => reloadProblems?.map((problem) => `${problem}. Correct that, and send SIGHUP again`),
+  },
+  { name: "nobody_admitted", ...ACCESS, find: ({ lockout }) => lockout?.hasOwnCallers === false && lockout.text },
   { name: "keys_full", ...OF_MEMBER, code: "keysFull", find: keysProblem },
   { name: "jobs_cannot_run", ...OF_SERVICE, code: "jobs", find: stranded((cause) => cause !== "noWorker") },
   { name: "jobs_failed", ...OF_SERVICE, code: "failures", find: ({ failedJobs }) => failures("job", failedJobs) },
@@ -160,6 +179,12 @@ const RULES: readonly Rule[] = [
   { name: "backup_fails", ...BACKUP, find: backupProblem },
   { name: "backup_damaged", ...BACKUP, find: backupRisk("damaged") },
   { name: "backup_unreadable", ...BACKUP, find: backupRisk("unreadable") },
+  {
+    name: "only_app_admitted",
+    ...ACCESS,
+    severity: "warning",
+    find: ({ lockout }) => lockout?.hasOwnCallers && lockout.text,
+  },
   // A worker may run only at night, or start after the script that checks a deployment.
   {
     name: "jobs_lack_worker",

@@ -35,3 +35,21 @@ test("removed claims are gone although another entry has an invalid name", async
   const { callerClaims, reload } = await start();
   expect(await reload(callerClaims, claimsOf("dan", "user bob", "user cy"))).toEqual([403, 200, 200]);
 });
+
+test("a failed reload is a problem until one succeeds", async () => {
+  const { mirror, callerClaims, reload } = await start();
+  expect([await reload(callerClaims, "{"), mirror.problems()]).toEqual([[200, 200, 200], ["reload_failed"]]);
+  expect([await reload(callerClaims, claimsOf("user cy")), mirror.problems()]).toEqual([[403, 403, 200], []]);
+});
+
+test("a file without users is a problem until it has one", async () => {
+  const { mirror, httpUsers, reload } = await start();
+  expect([await reload(httpUsers, ""), mirror.problems()]).toEqual([[401, 401, 401], ["nobody_admitted"]]);
+  expect([await reload(httpUsers, `cy ${cy}`), mirror.problems()]).toEqual([[401, 401, 200], []]);
+});
+
+test("rules without users or keys are a problem, and only a warning if the program has routes", async () => {
+  expect((await startMirror({})).problems()).toEqual(["nobody_admitted"]);
+  expect((await startMirror({}, { onRequest: () => {} })).problems()).toEqual(["only_app_admitted"]);
+  expect((await startMirror({ httpJwtSecret: "s".repeat(32) })).problems()).toEqual([]);
+});

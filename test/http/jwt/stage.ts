@@ -9,6 +9,7 @@ import { service } from "hawser/service";
 import { webSocket } from "hawser/transport/websocket";
 import { SignJWT } from "jose";
 import { onTestFinished } from "vitest";
+import { problemsOf } from "../../../runtime/operations/monitoring/problems.ts";
 import { newDirectory } from "../../support/directories.ts";
 import type { LogLine } from "../../support/running-service.ts";
 import { writeSecret } from "../../support/secret-file.ts";
@@ -86,6 +87,8 @@ export interface Mirror {
   readonly url: string;
   readonly log: readonly LogLine[];
   reload(): void;
+  /** The names of the problems and warnings that `hawser status` would show. */
+  problems(): readonly string[];
   /** The answer over HTTP, or the status of a refusal. */
   ask(token: string): Promise<unknown>;
   /** The statuses for several tokens. */
@@ -134,6 +137,7 @@ export async function startMirror(given: SettingValues, options: Partial<StartSe
     ask,
     open,
     reload: started.reload,
+    problems: () => problemsOf(started.server.problemFacts()).map(({ name }) => name),
     statuses: async (...tokens) =>
       (await Promise.all(tokens.map(ask))).map((one) => (typeof one === "number" ? one : 200)),
     connect: (token) =>
