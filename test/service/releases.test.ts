@@ -250,7 +250,10 @@ test("a server that cannot note its answers gives none", async () => {
   const note = join(folder, "data", "last-answered");
   rmSync(note);
   symlinkSync(join(folder, "missing", "note"), note);
-  await expect(start(shop(() => 0))).rejects.toThrow("last-answered");
+  await expect(start(shop(() => 0))).rejects.toMatchObject({
+    code: "ERR_STORE_FAILED",
+    message: expect.stringContaining(`cannot write to ${note}`),
+  });
 });
 
 test.each([0, "1.2", 1.5])("a state machine's own property version, %j, declares none", async (version) => {

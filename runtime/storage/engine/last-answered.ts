@@ -2,7 +2,9 @@ import { closeSync, constants, existsSync, ftruncateSync, openSync, readFileSync
 import { join } from "node:path";
 import { decodeAnsweredMessage, encodeAnsweredMessage } from "../../../generated/last-answered/codec.ts";
 import type { Answered } from "../../protocol/member/skip-plan.ts";
+import { messageOf } from "../../protocol/shared/errors.ts";
 import { WireError } from "../../wire/index.ts";
+import { EngineError } from "./consensus.ts";
 import { FILE_MODE } from "./data-directory.ts";
 
 /**
@@ -29,22 +31,33 @@ export class LastAnswered {
     }
   }
 
-  /** Throws only if the file may still name an earlier entry. */
+  /** Throws `EngineError`, and only if the file may still name an earlier entry. */
   write(index: number, refusedEntries: readonly number[]): void {
     const bytes = encodeAnsweredMessage({ type: "LastAnswered", index, refusedEntries }, 1);
-    // The file is not truncated, because a kill would then leave it empty.
-    this.#descriptor ??= openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, FILE_MODE);
     try {
-      writeSync(this.#descriptor, bytes, 0, bytes.length, 0);
-    } catch {
+      // The file is not truncated, because a kill would then leave it empty.
+      this.#descriptor ??= openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, FILE_MODE);
       // A server with a full disk must still start and answer.
-      ftruncateSync(this.#descriptor);
+      if (!overwrites(this.#descriptor, bytes)) ftruncateSync(this.#descriptor);
+    } catch (cause) {
+      const advice = "check the disk and the rights of that file, and start the server again";
+      throw new EngineError("ERR_STORE_FAILED", `cannot write to ${this.#path}: ${messageOf(cause)}; ${advice}`, {
+        cause,
+      });
     }
   }
 
   close(): void {
     if (this.#descriptor !== undefined) closeSync(this.#descriptor);
     this.#descriptor = undefined;
+  }
+}
+
+function overwrites(descriptor: number, bytes: Uint8Array): boolean {
+  try {
+    return writeSync(descriptor, bytes, 0, bytes.length, 0) === bytes.length;
+  } catch {
+    return false;
   }
 }
 
