@@ -266,6 +266,6 @@ function greets(address: string, timeoutMs: number): Promise<boolean> {
 }
 
 const NOTHING_FOUND =
-  "Mount the disks of the store and of the archive, or correct DATA, ETCD and BACKUP_TO. Only for a new service, start once without MUST_EXIST";
+  "Mount the disks of the store and of the archive, or correct DATA, ETCD and BACKUP_TO. Only for a new service, set CREATE_UNTIL to a time a few minutes from now";
 /** A busy leader uploads once in each `archiveEveryMs`, so a few such periods show whether one runs. */
 const ARCHIVE_TURNS = 3;

@@ -329,7 +329,7 @@ test("a program without AUTO_RESTORE gets a command for the restore, with the ar
 test("a server that finds neither its store nor its archive names both", async () => {
   await expect(launch({ data: at("data"), mustExist: true })).rejects.toMatchObject({
     code: "ERR_STORE_REPLACED",
-    message: expect.stringContaining(`${at("archive")} has no state. Mount the disks`),
+    message: expect.stringMatching(`${RegExp.escape(at("archive"))} has no state. Mount the disks.* set CREATE_UNTIL`),
   });
 });
 

@@ -427,7 +427,7 @@ export class LmdbStore {
 
   #absent(): EngineError {
     const advice =
-      "check that its disk is mounted, restore it from a backup, or start once without mustExist (the setting MUST_EXIST) to create a new service";
+      "check that its disk is mounted, or restore it from a backup. Only for a new service, set CREATE_UNTIL to a time a few minutes from now, or leave out the engine's option mustExist";
     return new EngineError("ERR_STORE_REPLACED", `data directory ${this.#directory} has no store; ${advice}`);
   }
 

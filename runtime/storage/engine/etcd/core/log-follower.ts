@@ -531,7 +531,7 @@ type State =
 function noStore(key: string): EngineError {
   const problem = `etcd has no store (the key ${key} is missing), and mustExist is set`;
   const advice =
-    "Restore etcd, or correct the endpoints or the prefix. To create an empty service, start without mustExist (the setting MUST_EXIST)";
+    "Restore etcd, or correct the endpoints or the prefix. Only for a new service, set CREATE_UNTIL to a time a few minutes from now, or leave out the engine's option mustExist";
   return new EngineError("ERR_STORE_REPLACED", `${problem}. ${advice}`);
 }
 
