@@ -121,10 +121,10 @@ function adminEndpoints({ adminAddress, settings, admitsAnonymous }: Endpoints):
   if (adminAddress === undefined) return [];
   const guarded =
     settings.text("adminToken") !== undefined
-      ? { needs: "the admin token", open: "ask the probes", exposure: exposureAt(adminAddress) }
+      ? { needs: "the admin token for everything but the probes", exposure: exposureAt(adminAddress) }
       : admitsAnonymous
         ? { open: "read the status, the sessions and the metrics" }
-        : { needs: "the admin token, which is not set", open: "ask the probes" };
+        : { needs: "the operator's token for everything but the probes, because HAWSER_ADMIN_TOKEN is not set" };
   return [{ door: "admin", address: adminAddress, ...guarded }];
 }
 
