@@ -21,7 +21,7 @@ continues at the leader. It always closes its session, even when it is interrupt
 Usage:
   hawser doctor ENDPOINT [--key FILE --server-key KEY|FILE] [--timeout MS] [--json]
 
-  ENDPOINT    the address of a server, such as tcp://10.0.0.1:7000
+  ENDPOINT    the tcp:// address of a server, such as tcp://10.0.0.1:7000
 
 Options:
   --key FILE               the key file of this client, such as hawser keygen writes as NAME.key. Without it the secret
@@ -94,6 +94,10 @@ function onlyEndpoint(operands: readonly string[]): string {
   const [endpoint, ...more] = operands;
   if (endpoint === undefined) {
     throw usageError("doctor", "doctor needs the address of a server, such as tcp://10.0.0.1:7000");
+  }
+  if (/^(http|ws)s?:/.test(endpoint)) {
+    const others = "Check an admin endpoint with hawser status URL, and HTTP or WebSocket by a GET of /hawser/readyz";
+    throw new CommandError(`doctor checks only the tcp:// address of a server, which is its ADDRESS. ${others}`);
   }
   if (more.length > 0) throw new CommandError(`doctor takes one address, got ${operands.join(" ")}`);
   return endpoint;

@@ -54,6 +54,7 @@ describe("hawser doctor", () => {
     [[], "doctor needs the address of a server, such as tcp://10.0.0.1:7000 (see hawser doctor --help)"],
     [["tcp://a:1", "tcp://b:1"], "doctor takes one address, got tcp://a:1 tcp://b:1"],
     [["a:1"], /^address "a:1" cannot be used, it is not of the form tcp:\/\/HOST:PORT: /],
+    [["http://a:7001"], /^doctor checks only the tcp:\/\/ address .* hawser status URL/],
     [["tcp://a:1", "--frob"], "unknown option '--frob' (see hawser doctor --help)"],
     [["tcp://a:1", "--timeout", "0"], '--timeout is "0", it must be a whole number of milliseconds from 1 to 600000'],
     [["tcp://a:1", "--timeout", "1s"], '--timeout is "1s", it must be a whole number of milliseconds from 1 to 600000'],
