@@ -141,7 +141,7 @@ describe("in a replay", () => {
     await sellTwo({ version: 1 }, replayed);
     await expect(start(shop(() => 1, { version: 2 }))).rejects.toMatchObject({
       code: "ERR_STATE_MACHINE_VERSION",
-      message: expect.stringContaining("set oldestVersion: 1"),
+      message: expect.stringMatching(/as when it was killed.* start this code again.* set oldestVersion: 1/),
     });
     expect(await buy(await start(shop((version) => version - 1, { version: 2, oldestVersion: 1 })))).toBe("0 A7,A8");
   });

@@ -141,12 +141,10 @@ export class EntryGuard {
     // The hawser that wrote format 1 stored no snapshot at a stop, and its programs may have a `version` of their own.
     const remedy =
       entry.format !== undefined && !hasMachineVersions(entry.format)
-        ? `rename the property version if it is your own data, or ${keep}, or start the former code once with this hawser and stop it cleanly`
-        : `start the former code once and stop it cleanly, or ${keep}`;
+        ? `rename the property version if it is your own data, or ${keep}, or start the former code once with this hawser and stop it cleanly. ${STOP_NEEDS_SNAPSHOT}`
+        : `the former code has stored no snapshot after that entry, as when it was killed. Nothing is lost: start the former code once, stop it cleanly, and start this code again. ${STOP_NEEDS_SNAPSHOT}. Or ${keep}`;
     const ofOlder =
-      entry.ahead?.mode === "RollingBack"
-        ? `a rollback has not ended: ${ROLL_BACK_COMMAND} again`
-        : `${remedy}. ${STOP_NEEDS_SNAPSHOT}`;
+      entry.ahead?.mode === "RollingBack" ? `a rollback has not ended: ${ROLL_BACK_COMMAND} again` : remedy;
     const advice = objection.version > version ? `start the newer code; to go back, ${ROLL_BACK_COMMAND}` : ofOlder;
     return new EngineError(
       "ERR_STATE_MACHINE_VERSION",
