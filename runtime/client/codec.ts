@@ -130,6 +130,9 @@ export function encoded(encoder: PayloadEncoder<never> | undefined, value: unkno
 /** Like `encoded`, for the result of a job. */
 export function encodedResult({ workResult }: ClientCodec, jobType: string, result: unknown): Uint8Array {
   const type = workResult?.soleAnswers?.[jobType];
+  // An error would pass for a result without fields, and its job would count as done.
+  if (type && result instanceof Error)
+    throw new InvalidArgumentError(`${jobType} returned an error: throw it to fail the attempt`, { cause: result });
   const value = workResult?.ignored?.includes(jobType) ? undefined : result;
   return encoded(workResult, type ? withSoleAnswer(type, value) : value, "workResult");
 }

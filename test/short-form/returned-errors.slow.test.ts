@@ -1,5 +1,6 @@
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
+import { memoryEngine } from "hawser/server/memory";
 import { expect, onTestFinished, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
@@ -35,4 +36,19 @@ test("a command that returns an error changes nothing, but one of format 5 repla
   await expect(client.pay({ id: 2 })).rejects.toThrow("the service has a bug");
   expect(await client.pay({ id: 3 })).toEqual({ type: "Declined" });
   expect([...(server.inspect()?.rows("payments") ?? [])]).toEqual([{ id: 1 }]);
+});
+
+test("a job whose worker returns an error is not done", async () => {
+  const build = await new Project("service: post\ncommands: { Send: {} }\njobs: { Mail: {} }\n").build();
+  const ends: string[] = [];
+  const Send = (_: unknown, { jobs }: Untyped) => void jobs.add({ type: "Mail" });
+  const Mail = { done: () => void ends.push("done"), failed: (_: unknown, problem: string) => void ends.push(problem) };
+  const stateMachine = build.service({ commands: { Send }, jobs: { Mail } });
+  const member = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport() {} };
+  await using server = await startServer({ ...member, stateMachine });
+  const client = await build.connect(server.address, { jobs: { Mail: () => new Error("the provider is down") } });
+  onTestFinished(() => client.$client.disconnect());
+  await client.send();
+  await expect.poll(() => ends[0]).toBeDefined();
+  expect(ends[0]).toContain("Mail returned an error");
 });
