@@ -29,6 +29,8 @@ interface Candidate {
   hasSent: boolean;
   /** Whether it acts as a member without a proof. It is closed as soon as the log requires one. */
   isUnproven: boolean;
+  /** Whether it has done so while the log allowed that, as each member does before the log adopts format 6. */
+  wasAdmitted?: true;
 }
 
 /** Judges the connections that claim to be those of a member's HTTP API or app. */
@@ -70,8 +72,14 @@ export class MemberClaims {
     const candidate = this.#candidates.get(connectionId);
     if (candidate === undefined || candidate.client.isMember) return true;
     candidate.isUnproven ||= this.#asksForGateway(message);
-    if (!candidate.isUnproven || !this.#parts.gatewayAccess.needsProof) return true;
-    this.#refuse(connectionId, candidate.client, NO_PROOF);
+    if (!candidate.isUnproven) return true;
+    if (!this.#parts.gatewayAccess.needsProof) {
+      candidate.wasAdmitted = true;
+      return true;
+    }
+    // A true member connects again with its proof, and anyone else is reported then.
+    if (candidate.wasAdmitted) this.#connections.close(connectionId);
+    else this.#refuse(connectionId, candidate.client, NO_PROOF);
     return false;
   }
 
