@@ -227,7 +227,7 @@ export class ServiceMessages {
 
   /** Whether the answer is a refusal. Throws `TypeError` if it does not belong to the message's flow. */
   isRefusal(ask: Message, answer: Message | undefined): boolean {
-    const type = answer?.type ?? "nothing";
+    const type = answer?.type ?? (answer === undefined ? "nothing" : "a value without a type");
     if (this.answers(ask, type)) return false;
     if (this.#flows.get(ask.type)?.refusals.includes(type)) return true;
     throw ownError(new TypeError(`${ask.type} returned ${type}, which is not among its answers or refusals`));
