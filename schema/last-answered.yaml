@@ -3,7 +3,7 @@
 # The file last-answered in the data directory of a single server. runtime/operations/watchdog/README.md says when it is written.
 
 protocol: hawseranswered
-doc: Tells a single server's next process which entries it must not skip.
+doc: Tells a single server's next process which entries it must not skip, and what their callers were told.
 
 versions: { 1: { status: draft, packing: byte, doc: "The first format." } }
 
@@ -26,3 +26,8 @@ messages:
       fields:
         index: LogIndex
         refusedEntries: { type: "list<u32, LogIndex>", doc: "For these entries, that outcome was a refusal." }
+        epoch: { type: u53?, example: 5, doc: "The entry's epoch. After a restore, another entry can have the same index." }
+        uncheckedDigest:
+          type: u32
+          example: 3735928559
+          doc: The sum of the digests that no check in the log covered after this entry, modulo 2^32.

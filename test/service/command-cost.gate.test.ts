@@ -20,7 +20,7 @@ const BATCH = 20;
 /** The check of the directory and the two `pread` make sure that the entry has reached a file which the next start will read. */
 const COMMAND = { read: 1, pwrite: 1, note: 1, stat: 1, pread: 2, write: 1 };
 /** The unflushed write to the file `last-answered`. */
-const NOTE = /^pwrite.*, 14, 0\)/;
+const NOTE = /^pwrite.*, 27, 0\)/;
 const QUERY = { read: 1, stat: 1, write: 1 };
 
 test.for([

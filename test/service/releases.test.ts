@@ -122,6 +122,25 @@ describe("in a replay", () => {
     },
   );
 
+  test("changed code is refused also for the last answer before a kill, which the log has no check for", async () => {
+    useLimits({ lastCheckAfterMs: 3_600_000 });
+    const { address } = await start(shop(() => 0));
+    const client = await connect({ members: { a: address } });
+    onTestFinished(() => client.disconnect());
+    for (const seat of ["A7", "A8"]) await client.submit(bytes(seat));
+    for (const copy of ["kept", "accepted"]) copyStore(join(folder, "data"), join(folder, copy));
+    const startCopy = (name: string, fee: number, more = {}) =>
+      start(
+        shop(() => fee),
+        more,
+        name,
+      );
+    const refusal = { code: "ERR_DIVERGED", message: expect.stringContaining("diverges at entry 3") };
+    for (let attempt = 0; attempt < 2; attempt++) await expect(startCopy("kept", 1)).rejects.toMatchObject(refusal);
+    expect(await buy(await startCopy("kept", 0))).toBe("0 A7,A8");
+    expect(await buy(await startCopy("accepted", 1, { acceptDivergence: 3 }))).toBe("49 A7");
+  });
+
   test("an accepted difference ends the sessions", async () => {
     const server = await start(
       shop(() => 0, { version: 1 }),

@@ -2,7 +2,7 @@ import type { Member } from "../../../generated/protocol/messages.ts";
 import { readNotes } from "../../protocol/member/member-notes.ts";
 import { type Marks, SkipPlan } from "../../protocol/member/skip-plan.ts";
 import { migratorOf } from "../../protocol/replicated/migrator.ts";
-import type { AppliedEntry } from "../../protocol/replicated/replicated-state.ts";
+import type { AppliedEntry, ReplicatedState } from "../../protocol/replicated/replicated-state.ts";
 import type { CheckedServerOptions } from "../../server/options.ts";
 import { CallMarks } from "../../storage/engine/call-marks.ts";
 import type { Entry } from "../../storage/engine/consensus.ts";
@@ -26,6 +26,7 @@ export class Supervision implements WatchedMember {
   isReplaying = true;
   /** Whether the notes of the other members, with the calls that they have skipped, have yet to be read. */
   lacksSkips = false;
+  hasDiverged = false;
   readonly #options: CheckedServerOptions;
   /** Only the handlers of a service are watched. */
   readonly #handlers: HandlerWatchdog | undefined;
@@ -81,30 +82,40 @@ export class Supervision implements WatchedMember {
   prepare(stored: Entry, indexBase: number): { readonly entry: AppliedEntry; readonly payload: Uint8Array } {
     const { plan } = this;
     const amended = plan.amend(stored, indexBase + stored.index);
-    const entry = readLogEntry(amended, indexBase);
+    let entry = readLogEntry(amended, indexBase);
     this.epoch = entry.epoch;
-    this.#shareMarks();
-    return { entry: plan.refuses(entry.index) ? { ...entry, isRefused: true } : entry, payload: amended.payload };
+    // Once the server answers, only `#storeMarks` changes them.
+    if (!this.#isAnswering) this.#shareMarks();
+    if (plan.refuses(entry.index)) entry = { ...entry, isRefused: true };
+    if (entry.index === plan.answered.index) entry = { ...entry, answered: plan.answered };
+    return { entry, payload: amended.payload };
   }
 
   /** Call this after each entry, before any of its effects. If it throws, the entry must not be answered. */
-  applied(index: number): void {
-    if (this.#isAnswering) this.#lastAnswered?.write(index, this.#options.refuseEntries);
+  applied({ appliedIndex, service }: ReplicatedState): void {
+    if (!this.#isAnswering) return;
+    this.#lastAnswered?.write({
+      index: appliedIndex,
+      refusedEntries: this.#options.refuseEntries,
+      epoch: service.epochs.at(-1)?.epoch,
+      uncheckedDigest: service.checks.uncheckedDigest,
+    });
   }
 
-  roleChanged(isLeader: boolean, appliedIndex: number): void {
+  roleChanged(isLeader: boolean, state: ReplicatedState): void {
     if (isLeader && this.#lastAnswered !== undefined) {
       this.plan.settle();
       this.#storeMarks();
       // Clients that send their commands again now get the outcomes of the replay.
       this.#isAnswering = true;
-      this.applied(appliedIndex);
+      this.applied(state);
     }
     // If the service has had a leader before, its clients may send their queries again.
-    this.queries?.roleChanged(isLeader && appliedIndex > 0);
+    this.queries?.roleChanged(isLeader && state.appliedIndex > 0);
   }
 
   diverged(index: number): void {
+    this.hasDiverged = true;
     this.plan.diverged(index);
     this.#storeMarks();
   }

@@ -59,6 +59,16 @@ export class EntryGuard {
     return error === undefined;
   }
 
+  /** Call this after an entry with `answered`, whose check a kill may have kept out of the log. If it fails, `refuse` follows. */
+  agrees(entry: AppliedEntry): boolean {
+    const { epochs, checks } = this.#member.replicated.service;
+    const { epoch, uncheckedDigest } = entry.answered ?? {};
+    if (epoch !== epochs.at(-1)?.epoch || uncheckedDigest === checks.uncheckedDigest) return true;
+    const error = this.#diverged(checks.unchecked[0]?.index ?? entry.index);
+    if (error !== undefined) this.#member.procedures.run(this.#refuse(entry, error));
+    return error === undefined;
+  }
+
   *#refuse({ index }: AppliedEntry, error: EngineError): Procedure {
     this.#notes.noteProblem(index - this.#member.indexBase, this.divergedIndex);
     this.#notes.post(true);

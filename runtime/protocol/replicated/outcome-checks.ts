@@ -22,6 +22,13 @@ export class OutcomeChecks {
     return this.#unchecked;
   }
 
+  /** Stands for all unchecked outcomes in the note of a single server's last answer. */
+  get uncheckedDigest(): number {
+    let sum = 0;
+    for (const { digest } of this.#unchecked) sum = (sum + digest) >>> 0;
+    return sum;
+  }
+
   add(outcome: EntryOutcome): void {
     this.#unchecked.push(outcome);
   }

@@ -153,7 +153,7 @@ export class MemberApplication {
     }
     // A store that may be outdated gets no callers and no entries.
     if (role.role === "leader" && backups.comparison?.isPending) return;
-    supervision.roleChanged(role.role === "leader", state.replicated.appliedIndex);
+    supervision.roleChanged(role.role === "leader", state.replicated);
     commitProblems.clear();
     this.#shell.step({ type: "role", role });
     backups.updateShipper();
@@ -201,6 +201,8 @@ export class MemberApplication {
     // The core has refused the entry. It gives the error only after it has posted its note, and the engine must wait
     // until then.
     if (replicated.appliedIndex < entry.index) return this.refused.promise;
+    // The last answered entry is compared after it was applied.
+    if (entry.answered !== undefined && this.#parts.supervision.hasDiverged) return this.refused.promise;
     backups.updateShipper();
     ship?.(entry);
     this.#parts.accessReviews.applied(replicated.service.version === version ? replicated.changes : undefined);

@@ -1,6 +1,7 @@
 import { closeSync, constants, existsSync, ftruncateSync, openSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { decodeAnsweredMessage, encodeAnsweredMessage } from "../../../generated/last-answered/codec.ts";
+import type { LastAnswered as Note } from "../../../generated/last-answered/messages.ts";
 import type { Answered } from "../../protocol/member/skip-plan.ts";
 import { messageOf } from "../../protocol/shared/errors.ts";
 import { WireError } from "../../wire/index.ts";
@@ -32,8 +33,8 @@ export class LastAnswered {
   }
 
   /** Throws `EngineError`, and only if the file may still name an earlier entry. */
-  write(index: number, refusedEntries: readonly number[]): void {
-    const bytes = encodeAnsweredMessage({ type: "LastAnswered", index, refusedEntries }, 1);
+  write(note: Omit<Note, "type">): void {
+    const bytes = encodeAnsweredMessage({ type: "LastAnswered", ...note }, 1);
     try {
       // The file is not truncated, because a kill would then leave it empty.
       this.#descriptor ??= openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, FILE_MODE);
