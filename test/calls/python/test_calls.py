@@ -1,6 +1,7 @@
 """Python's calls as programs use them, with the package of ../mixed.yaml. The conversations cover the wire."""
 
 import asyncio
+import builtins
 import contextlib
 import gc
 import os
@@ -48,8 +49,8 @@ class Files(RequestHandlers):
 
     async def size(self, request, context):
         with self.counted(request.name):
-            if request.name == "base":
-                raise BaseException("on purpose")
+            if request.name in ("BaseException", "GeneratorExit"):
+                raise getattr(builtins, request.name)("on purpose")
             if request.note:
                 await asyncio.sleep(float(request.note))
             return mixed.Sized(0, int(request.name))
@@ -151,8 +152,26 @@ class WithAsyncio(Served):
 
     async def test_a_base_exception_fails_its_call(self):
         async with RequestClient(self.address) as client:
-            with self.assertRaisesRegex(CallError, "ERR_HANDLER_FAILED"):
-                await client.size(name="base")
+            for name in ("BaseException", "GeneratorExit"):
+                with self.assertRaisesRegex(CallError, "ERR_HANDLER_FAILED"):
+                    await client.size(name=name)
+
+    async def test_a_cancelled_task_fails_the_upload_or_hook_that_awaits_it(self):
+        async def hook(_):
+            task = asyncio.create_task(asyncio.Event().wait())
+            task.cancel()
+            await task
+
+        async def requests():
+            yield mixed.Chunk(0, 0, b"ab", False)
+            await hook(None)
+
+        async with RequestClient(self.address) as client:
+            with self.assertRaisesRegex(CallError, "ERR_ABORTED"):
+                await client.put(requests(), name="1")
+        with self.assertRaisesRegex(CallError, "on_connect failed"):
+            async with RequestClient(self.address, on_connect=hook, on_error=lambda _: None) as client:
+                await client.size(name="1")
 
     async def test_a_shared_answer_stays_as_it_is(self):
         async with RequestClient(self.address) as client:

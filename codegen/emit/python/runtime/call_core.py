@@ -30,7 +30,7 @@ from .call_flows import (
     Negotiation,
     PeerError,
 )
-from .call_links import Alarm, Link, spawn
+from .call_links import Alarm, Link, is_own_cancel, spawn
 from .call_states import Call, CallIds, State, StreamCall, WaitingCalls
 from .call_versions import VersionChoice
 from .wire import WireError
@@ -281,10 +281,13 @@ class ClientCore:
                     elif position % MESSAGES_PER_TURN == MESSAGES_PER_TURN - 1:
                         await asyncio.sleep(0)
             raise ValueError(f"the requests of {flow.method}() have ended without the message that ends them")
-        except Exception as error:
+        except (Exception, asyncio.CancelledError) as cause:
+            if is_own_cancel(cause):
+                raise
             call.uploader = None
             if call.state == "sent":
-                self._reject(call, error)
+                aborted = call.error("ERR_ABORTED", "its requests were cancelled", cause)
+                self._reject(call, cause if isinstance(cause, Exception) else aborted)
 
     # ------------------------------------------------------------------ receiving
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from .call_core import ClientCore, Failure, Settings
 from .call_flows import CONNECT_TIMEOUT_SECONDS, IN_FLIGHT_MAX, TIMEOUT_SECONDS, CallError, Calls, PeerError, report
-from .call_links import Link, spawn
+from .call_links import Link, is_own_cancel, spawn
 from .call_streams import StreamLink, TlsLink, frame_end_of, host_and_port
 
 
@@ -111,7 +111,9 @@ class Dialer:
     async def _set_up(self, connection: int) -> None:
         try:
             await self._hook(connection)
-        except Exception as cause:
+        except (Exception, asyncio.CancelledError) as cause:
+            if is_own_cancel(cause):
+                raise
             if self.core.end is None:
                 self.report(PeerError("ERR_PEER_HANDLER", "on_connect failed", cause))
             self.core.set_up_ended(connection, Failure("ERR_DISCONNECTED", f"on_connect failed: {cause!r}", cause))

@@ -140,5 +140,11 @@ def spawn(coroutine: Coroutine[Any, Any, None], is_eager: bool = False) -> async
     return task
 
 
+def is_own_cancel(cause: BaseException) -> bool:
+    """Whether it cancels the running task. A CancelledError can also come from another task that this one awaits."""
+    task = asyncio.current_task()
+    return isinstance(cause, asyncio.CancelledError) and task is not None and task.cancelling() > 0
+
+
 _tasks: set[asyncio.Task[None]] = set()
 _RING_SECONDS_MIN = 0.01

@@ -330,7 +330,7 @@ class Served:
             self._alarm.set(request.due_at)
 
     async def _run(self, request: Request) -> None:
-        flow, service = request.flow, self._service
+        flow, service, task = request.flow, self._service, asyncio.current_task()
         try:
             if service.on_connect is not None and request.kind == "hook":
                 await service.on_connect(request)
@@ -346,9 +346,12 @@ class Served:
                 self._answer(request, flow, await result)
             else:
                 await self._answer_all(request, flow, result)
-        except KeyboardInterrupt, SystemExit, GeneratorExit:
+        except KeyboardInterrupt, SystemExit:
             raise
         except BaseException as cause:
+            if asyncio.current_task(self._loop) is not task:
+                # The handler has not failed: Python closes the coroutine of a task that will never run again.
+                raise
             if request.verdict is None or not isinstance(cause, asyncio.CancelledError | ConnectionAbortedError):
                 self._fail(request, cause)
         finally:
