@@ -14,6 +14,7 @@ import threading
 import unittest
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 import mixed
 from mixed.calls import (
@@ -172,6 +173,26 @@ class WithAsyncio(Served):
         with self.assertRaisesRegex(CallError, "on_connect failed"):
             async with RequestClient(self.address, on_connect=hook, on_error=lambda _: None) as client:
                 await client.size(name="1")
+
+    async def test_an_answer_that_came_while_the_loop_was_blocked_is_in_time(self):
+        loop = asyncio.get_running_loop()
+        real, skipped = loop.time, 0
+        self.enterContext(mock.patch.object(loop, "time", lambda: real() + skipped))
+        own, other = (self.enterContext(end) for end in socket.socketpair())
+        other.setblocking(False)
+        async with RequestClient(own, version=2) as client:
+            answer = asyncio.ensure_future(anext(client.get(name="1")))
+            decoder, last = mixed.request_message_decoder(), None
+            while not isinstance(last, mixed.Get):
+                for last, _ in decoder.feed(await loop.sock_recv(other, 1000)):
+                    if isinstance(last, mixed.Hello):
+                        other.sendall(mixed.encode_response_message(mixed.Versions(last.id, 1, 2), 2))
+            # This answer needs several reads.
+            piece = mixed.Piece(last.id, 0, bytes(50_000), True)
+            other.sendall(mixed.encode_response_message(piece, 2))
+            skipped = 3600
+            self.assertEqual(await answer, piece)
+            other.close()
 
     async def test_a_shared_answer_stays_as_it_is(self):
         async with RequestClient(self.address) as client:

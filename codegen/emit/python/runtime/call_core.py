@@ -88,7 +88,7 @@ class ClientCore:
         self._all: dict[Call, None] = {}
         self._counts: dict[State, int] = dict.fromkeys(("waiting", "sent", "refused", "abandoned", "lost", "over"), 0)
         self._ids, self._waiting = CallIds(flows), WaitingCalls()
-        self._alarm = Alarm(self._check_times)
+        self._alarm = Alarm(self._check_times, lambda: 0 if self._link is None else self._link.read_count)
         self._ask_at = math.inf
         self._inbox: deque[tuple[Any, int, int] | Failure] = deque()
         self._is_delivering = self._is_program_behind = self._is_set_up_due = False

@@ -32,6 +32,7 @@ class Link(ABC):
         self.loop = asyncio.get_running_loop()
         self.events: LinkEvents | None = None
         self.can_write = True
+        self.read_count = 0
         self.closed: asyncio.Future[None] = self.loop.create_future()
         self._waiters: list[asyncio.Future[bool]] = []
 
@@ -107,11 +108,16 @@ class Link(ABC):
 
 
 class Alarm:
-    """One timer for many deadlines. It may ring before any is due, and its owner then sets it again."""
+    """One timer for many deadlines. It may ring before any is due, and its owner then sets it again.
 
-    def __init__(self, ring: Callable[[float], None]) -> None:
+    If a program blocks the loop, answers arrive in time but stay unread, and one turn of the loop reads only some. So
+    the alarm rings after a turn in which ``read_count`` has not changed, or at the latest when it has waited for as
+    long as it was late. ``ring`` gets the time before that wait.
+    """
+
+    def __init__(self, ring: Callable[[float], None], read_count: Callable[[], int]) -> None:
         self._loop = asyncio.get_running_loop()
-        self._ring = ring
+        self._ring, self._read_count = ring, read_count
         self._timer: asyncio.TimerHandle | None = None
         self.at = math.inf
 
@@ -128,8 +134,18 @@ class Alarm:
         self._timer, self.at = None, math.inf
 
     def _rang(self) -> None:
-        self._timer, self.at = None, math.inf
-        self._ring(self._loop.time())
+        self._read_first(self._loop.time())
+
+    def _read_first(self, now: float) -> None:
+        # Unlike `call_soon`, a timer runs after the reads of its turn.
+        self._timer = self._loop.call_at(now, self._has_read, now, self._read_count())
+
+    def _has_read(self, now: float, count_before: int) -> None:
+        if self._read_count() != count_before and self._loop.time() - now < min(now - self.at, _CATCH_UP_SECONDS_MAX):
+            self._read_first(now)
+        else:
+            self._timer, self.at = None, math.inf
+            self._ring(now)
 
 
 def spawn(coroutine: Coroutine[Any, Any, None], is_eager: bool = False) -> asyncio.Task[None]:
@@ -148,3 +164,4 @@ def is_own_cancel(cause: BaseException) -> bool:
 
 _tasks: set[asyncio.Task[None]] = set()
 _RING_SECONDS_MIN = 0.01
+_CATCH_UP_SECONDS_MAX = 5

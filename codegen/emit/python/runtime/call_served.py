@@ -66,7 +66,7 @@ class Served:
         self._alone: Request | None = None
         self._in_order: Request | None = None
         self._waiting_bytes = self._unread_bytes = self._pushed_bytes = 0
-        self._alarm = Alarm(self._check_times)
+        self._alarm = Alarm(self._check_times, lambda: link.read_count)
         self._cut_at = self._reset_at = math.inf
         self._is_hook_due = service.on_connect is not None
         self._takes_one_way = self._is_reading = True

@@ -135,6 +135,7 @@ class StreamLink(Link, asyncio.BufferedProtocol):
 
     @override
     def buffer_updated(self, nbytes: int) -> None:
+        self.read_count += 1
         data = self._buffer[:nbytes]
         # The buffer grows only for a busy connection, so that an idle one costs little.
         if nbytes == len(self._buffer) < _READ_BYTES_MAX:

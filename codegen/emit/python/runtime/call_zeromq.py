@@ -38,6 +38,7 @@ class Dealer(Connector):
 
         def receive(messages: list[list[bytes]]) -> None:
             if link.events is not None:
+                link.read_count += 1
                 link.events.received(frames(messages))
 
         self._socket.start(receive)
@@ -73,6 +74,7 @@ class Router(Listener):
             # An empty frame is the probe of a new peer.
             link = self._link_of(tuple(envelope if is_valid else envelope[:1])) if frame or not is_valid else None
             if link is not None and link.events is not None:
+                link.read_count += 1
                 link.events.received([frame] if is_valid else _refused(len(envelope) + 1))
 
     def _link_of(self, envelope: tuple[bytes, ...]) -> Link | None:
