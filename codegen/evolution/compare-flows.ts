@@ -4,6 +4,7 @@ import { child } from "../schema/schema-source.ts";
 import type { Baseline } from "./baseline.ts";
 import { type Comparison, isVersionless } from "./comparison.ts";
 import type { Findings, Place } from "./findings.ts";
+import { OldClient, subjectOf } from "./old-clients.ts";
 import type { FlowProjection, VersionProjection } from "./projection.ts";
 import { renamedFlows, renamedNegotiation } from "./renamed-flows.ts";
 import { isService } from "./service-changes.ts";
@@ -54,6 +55,36 @@ export function checkNewRequests(
       if (known.has(request) || !familiesIn(frozen)(request).some((family) => families.includes(family))) continue;
       const hint = `declare a new message in place of ${request}, which older peers send and handle without a flow`;
       findings.report("C060", "refused", place, `has the request ${request}, which had no flow`, hint);
+    }
+  }
+}
+
+/**
+ * C014: a handler that sets a field which its caller's version lacks fails after it has run, unless the field is
+ * `ignorable`. But without some fields, such as a price's currency, the answer would be wrong. So the author must choose.
+ */
+export function checkNewAnswerFields(
+  baseline: Baseline,
+  document: SchemaDocument,
+  number: number,
+  findings: Findings,
+): void {
+  if (isService(document)) return;
+  const reported = new Set<string>();
+  for (const [older, { status }] of baseline.versions) {
+    if (status === "draft" || document.versions[older]?.status !== "frozen") continue;
+    const client = new OldClient(document, older);
+    for (const [name, flow] of Object.entries(document.flows ?? {})) {
+      for (const change of client.answerChanges(flow)) {
+        const { kind, version, isIgnorable, pointer } = change;
+        if (kind !== "added" || version !== number || isIgnorable !== undefined || reported.has(pointer)) continue;
+        reported.add(pointer);
+        const place = { label: `field ${subjectOf(change)}`, pointer };
+        const problem = `is new, and a value in it fails the call ${name} of version ${older} after its handler has run`;
+        const hint =
+          "add ignorable: true if older clients can do without it; otherwise add ignorable: false, and let handlers check the version";
+        findings.report("C014", "refused", place, problem, hint);
+      }
     }
   }
 }

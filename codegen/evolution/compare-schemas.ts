@@ -4,7 +4,7 @@ import { documentIn } from "../schema/earlier-forms.ts";
 import { child, type SchemaSource } from "../schema/schema-source.ts";
 import { pointerInTables } from "../schema/table-rows.ts";
 import type { Baseline, BaselineVersion } from "./baseline.ts";
-import { checkNewRequests } from "./compare-flows.ts";
+import { checkNewAnswerFields, checkNewRequests } from "./compare-flows.ts";
 import { compareIdleFields } from "./compare-idle-fields.ts";
 import { compareUse } from "./compare-types.ts";
 import { compareVersions } from "./compare-versions.ts";
@@ -87,10 +87,15 @@ function compareVersion(baseline: Baseline, current: SchemaState, number: number
     checkNewRequests(baseline, known.projection, current.document, findings);
     return [...findings.list];
   }
-  if (baseline.document === undefined) return [];
+  const undecided = new Findings(number, false);
+  // An older schema does not show whether a frozen version is locked already, and so past this question.
+  if (status === "draft" || baseline.document === undefined)
+    checkNewAnswerFields(baseline, current.document, number, undecided);
+  if (baseline.document === undefined) return undecided.list;
   const before = known?.projection ?? predecessor(baseline, current.document, number);
-  if (before === undefined) return [];
-  return compareProjections(before, projectVersion(current.document, number), current, number, true).list;
+  if (before === undefined) return undecided.list;
+  const changes = compareProjections(before, projectVersion(current.document, number), current, number, true);
+  return [...undecided.list, ...changes.list];
 }
 
 function compareFrozen(known: BaselineVersion, current: SchemaState, number: number): Findings {

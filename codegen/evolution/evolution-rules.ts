@@ -7,6 +7,7 @@ export type EvolutionRuleId =
   | "C011"
   | "C012"
   | "C013"
+  | "C014"
   | "C020"
   | "C021"
   | "C022"
@@ -76,6 +77,11 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
     summary: "A frozen version gets no new cases or enum values. It gets new messages only if frames carry no version.",
     verdict: "refuses; warns where the enum keeps unknown values",
     allowedBy: "--allow",
+  },
+  C014: {
+    topic: "new field",
+    summary: "A new field in the answer of a frozen flow has `ignorable: true` or `false`.",
+    verdict: "refuses",
   },
   C020: {
     topic: "deleted",

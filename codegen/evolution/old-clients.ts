@@ -1,9 +1,11 @@
-/** What the newer versions of a service's schema mean for the clients of an older one. */
+/** What the newer versions of a schema mean for the clients of an older one. */
+import { answerFamilies, askFamilies, familiesIn } from "../model/flow-messages.ts";
 import { answeringFamilies, type CallKind, callKinds } from "../model/service-model.ts";
 import {
   type FieldDefinitions,
   type FlowDefinition,
   fieldDefinition,
+  isFiller,
   type Lifetime,
   type SchemaDocument,
 } from "../schema/document.ts";
@@ -52,6 +54,18 @@ export class OldClient {
       Object.values(flows)
         .filter(({ ask }) => Object.hasOwn(messages[kind] ?? {}, ask) && this.#has(messages[kind]?.[ask]))
         .map((flow) => this.#call(kind, flow)),
+    );
+  }
+
+  /** The changes in the answers of a flow of typed calls. There are none if the client's version lacks the flow. */
+  answerChanges({ ask, answer, refusal = [] }: FlowDefinition): readonly Change[] {
+    const familiesOf = familiesIn(this.#document);
+    const isKnown = (name: string) => (family: string) => this.#has(this.#document.messages[family]?.[name]);
+    if (!askFamilies(ask, familiesOf).some(isKnown(ask))) return [];
+    return [...answer, ...refusal].flatMap((name) =>
+      answerFamilies(name, ask, familiesOf)
+        .filter(isKnown(name))
+        .flatMap((family) => this.#inMessages(family, [name])),
     );
   }
 
@@ -131,9 +145,9 @@ export class OldClient {
   #inFields(owner: string, parent: string, fields: FieldDefinitions): readonly Change[] {
     return Object.entries(fields).flatMap(([member, written]): readonly Change[] => {
       const field = fieldDefinition(written);
-      const { since = 1, removed = 0, ignorable: isIgnorable, value } = field;
+      const { since = 1, removed = 0, ignorable: isIgnorable } = field;
       const place = { owner, member, pointer: child(parent, member), isIgnorable };
-      if (value !== undefined) return [];
+      if (isFiller(field)) return [];
       if (since > this.#version) return [{ ...place, version: since, kind: "added" }];
       if (!this.#has(field)) return [];
       const removal = removed > this.#version ? [{ ...place, version: removed, kind: "removed" as const }] : [];

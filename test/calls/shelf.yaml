@@ -40,7 +40,12 @@ messages:
     Loaded: { tag: 5, doc: "An answer.", fields: { ticket: Ticket, data: Data } }
     Located: { tag: 6, doc: "An answer.", fields: { item: Item } }
     Closed: { tag: 7, since: 2, doc: "An answer.", fields: { label: Key } }
-    Total: { tag: 8, doc: "An answer.", fields: { total: Count, serial: { type: Count, since: 2, default: 0 } } }
+
+    Total:
+      tag: 8
+      doc: An answer.
+      fields: { total: Count, serial: { type: Count, since: 2, default: 0, ignorable: false } }
+
     Proven: { tag: 9, doc: "An answer.", fields: { nonce: Data } }
     Entry: { tag: 10, since: 2, doc: "One of many answers.", fields: { id: Id, index: Count, key: Key, data: Data } }
     Line: { tag: 11, since: 2, doc: "One of many answers.", fields: { index: Count, key: Key } }

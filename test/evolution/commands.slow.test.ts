@@ -65,6 +65,25 @@ describe("hawser freeze", () => {
     expect(text).toContain('\n  "lock": 5,\n');
   });
 
+  test("refuses a new field of an answer until the schema says whether older clients can do without it", async () => {
+    const withAnswer = (fields: string) => `${schema}  server:
+    Taken: { tag: 1, doc: "The order stands.", fields: { id: Id${fields} } }
+flows:
+  order: { ask: Order, answer: [Taken], match: id }
+`;
+    save(withAnswer(""));
+    expect(await runHawser(["freeze", "1", "shop.yaml"])).toMatchObject({ exitCode: 0 });
+    const freeze = ["freeze", "2", "shop.yaml", "--write"];
+    save(withAnswer(", left: { type: Amount?, since: 2 }"));
+    for (const args of [["check", "shop.yaml"], freeze])
+      expect(await runHawser(args)).toMatchObject({ exitCode: 1, stderr: expect.stringContaining("C014") });
+    save(withAnswer(", left: { type: Amount?, since: 2, ignorable: false }"));
+    expect(await runHawser(freeze)).toMatchObject({ exitCode: 0, stderr: "" });
+    // A version that is locked already stays valid.
+    save(readFileSync("shop.yaml", "utf8").replace(", ignorable: false", ""));
+    expect(await runHawser(["check", "shop.yaml"])).toMatchObject({ exitCode: 0, stderr: "" });
+  });
+
   test("what is written does not depend on the order and the prose of the schema", async () => {
     await locked();
     const text = readFileSync("shop.lock.json", "utf8");

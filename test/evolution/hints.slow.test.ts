@@ -200,6 +200,7 @@ class Author {
       addVersion();
       this.#set([...at, "since"], 2);
     } else if (hint === "write since: 2") this.#set([...at, "since"], 2);
+    else if (hint.startsWith("add ignorable: true if")) this.#set([...at, "ignorable"], true);
     else if (hint === "give both the same since and removed")
       for (const path of this.#edited.filter(([section]) => section === "messages")) this.#set([...path, "since"], 2);
     else if (hint.endsWith("; declare it under versions")) addVersion();

@@ -137,7 +137,7 @@ test("a field that the peer's version lacks fails its message, and ends neither 
   const field = `hint: { type: u32?, since: ${newestVersion + 1}, example: 1, doc: "A hint." }`;
   edit("schema/messages.yaml", (text) =>
     text
-      .replace(/(appliedIndex: \{.*)ignorable: true, /, "$1")
+      .replace(/(appliedIndex: \{.*)ignorable: true/, "$1ignorable: false")
       .replace(/(\n {4}Query:\n(?:.+\n)+)/, `$1        ${field}\n`),
   );
   edit("runtime/protocol/client/pending-calls.ts", (text) => text.replace('{ type: "Query",', "$& hint: 7,"));
