@@ -759,4 +759,4 @@ function closing({ message }: Request): PeerError {
 }
 
 const ANSWER_TOO_NEW =
-  ", because the caller's version cannot carry its answer. Give a new field ignorable: true, or check the version in the handler's context";
+  ", because the caller's version cannot carry its answer. Give a new field ignorable: true and a new enum value olderAs, or check the version in the handler's context";

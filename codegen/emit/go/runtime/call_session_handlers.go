@@ -209,7 +209,11 @@ func (s *callSession) failHandler(r *callRequest, cause error) {
 	if r.kind == callKindSetUp {
 		what = r.name
 	}
-	problem := callProblem(CallPeerHandler, cause, "%s failed", what)
+	why := ""
+	if refused, isWire := errors.AsType[*WireError](cause); isWire && refused.Code == CodeNotInVersion {
+		why = ", because the caller's version cannot carry its answer. Give a new field ignorable: true and a new enum value olderAs, or check CallVersionOf(ctx)"
+	}
+	problem := callProblem(CallPeerHandler, cause, "%s failed%s", what, why)
 	s.report(problem)
 	switch {
 	case r.isOver:

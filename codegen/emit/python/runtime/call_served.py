@@ -394,7 +394,8 @@ class Served:
 
     def _fail(self, request: Request, cause: BaseException) -> None:
         what = request.name if request.kind == "hook" else f"the handler of {request.name}"
-        self._report(PeerError("ERR_PEER_HANDLER", f"{what} failed", cause))
+        is_too_new = isinstance(cause, WireError) and cause.code == "ERR_WIRE_NOT_IN_VERSION"
+        self._report(PeerError("ERR_PEER_HANDLER", f"{what} failed{_ANSWER_TOO_NEW if is_too_new else ''}", cause))
         if request.kind == "hook" and request is self._alone:
             self.end()
         elif request.flow is not None and not request.is_over:
@@ -537,3 +538,9 @@ class Served:
 
     def _report(self, error: PeerError) -> None:
         report(error, self._service.on_error, self.address)
+
+
+_ANSWER_TOO_NEW = (
+    ", because the caller's version cannot carry its answer. Give a new field ignorable: true and a new enum value"
+    " olderAs, or check context.version"
+)

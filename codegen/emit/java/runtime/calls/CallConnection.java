@@ -435,7 +435,12 @@ final class CallConnection<A> implements CallLink.Events {
 
   private void fail(CallRequest<A> request, Throwable cause) {
     String what = request.kind == Kind.SET_UP ? request.name() : "the handler of " + request.name();
-    report(new CallPeerException(Code.ERR_PEER_HANDLER, what + " failed", cause));
+    String why =
+        cause instanceof WireException refused && refused.code() == WireException.Code.ERR_WIRE_NOT_IN_VERSION
+            ? ", because the caller's version cannot carry its answer. Give a new field ignorable: true and a new enum"
+                + " value olderAs, or check context.version()"
+            : "";
+    report(new CallPeerException(Code.ERR_PEER_HANDLER, what + " failed" + why, cause));
     if (request.isOver) {
       return;
     }
