@@ -26,10 +26,14 @@ export function describeShapeErrors(
     message: `the comma before "${nameOf(pointer)}" ends the text`,
     hint: "a text with a comma inside { } needs quotes",
   }));
-  const others = errors.filter((error) => !cut.has(subjectOf(error)) && !isExplained(error, errors));
+  const strays = errors.map(subjectOf).filter((pointer) => isMessageWithoutFamily(pointer, source));
+  const isInStray = (pointer: string) => strays.some((stray) => pointer.startsWith(`${stray}/`));
+  const others = errors.filter(
+    (error) => !cut.has(subjectOf(error)) && !isInStray(subjectOf(error)) && !isExplained(error, errors),
+  );
   const described = others.map((error) => {
     const problem = describe(error, source);
-    return { ...problem, hint: ownAdvice(error) ?? alternativeFor(error) ?? problem.hint };
+    return { ...problem, hint: ownAdvice(error) ?? adviceForMembers(error) ?? alternativeFor(error) ?? problem.hint };
   });
   return [...problems, ...described];
 }
@@ -56,6 +60,18 @@ function isCutText(pointer: string, source: SchemaSource): boolean {
   return pointer !== "" && source.isCutByComma(pointer);
 }
 
+function isMessageWithoutFamily(pointer: string, source: SchemaSource): boolean {
+  return /^\/messages\/[A-Z][^/]*$/.test(pointer) && ["tag", "fields"].some((key) => source.has(child(pointer, key)));
+}
+
+/** The cure for a type that has the members of a struct, enum or union, but does not say which of these it is. */
+function adviceForMembers({ keyword, instancePath, params, parentSchema, data }: ErrorObject): string | undefined {
+  const isAlias = /^\/types\/[^/]+$/.test(instancePath) && parentSchema?.["properties"]?.["before"] !== undefined;
+  if (keyword !== "additionalProperties" || !isAlias) return undefined;
+  const advice = memberKeys.get(String(params["additionalProperty"]));
+  return advice !== undefined && Object.hasOwn(data as object, "type") ? `remove type, and ${advice}` : advice;
+}
+
 /** Whether a missing key is present under a misspelled name, which has an error of its own. */
 function isExplained(error: ErrorObject, errors: readonly ErrorObject[]): boolean {
   if (error.keyword === "required") {
@@ -64,7 +80,8 @@ function isExplained(error: ErrorObject, errors: readonly ErrorObject[]): boolea
       (other) =>
         other.keyword === "additionalProperties" &&
         other.instancePath === error.instancePath &&
-        meantKey(String(other.params["additionalProperty"]), [missing]) === missing,
+        (adviceForMembers(other) !== undefined ||
+          meantKey(String(other.params["additionalProperty"]), [missing]) === missing),
     );
   }
   // One problem can cause several errors: an empty text breaks both its minimum length and its pattern, and the
@@ -140,6 +157,10 @@ function describeName(name: string, error: ErrorObject, source: SchemaSource): S
     const hint = 'to keep other messages, add one like Unlisted: { unknown: keep, doc: "…" }';
     return { rule: "S014", span, message: '"unknown" is a key of a message, not of its family', hint };
   }
+  if (isMessageWithoutFamily(pointer, source)) {
+    const hint = `put it under the name of the side that sends it, as in client: { ${name}: … }`;
+    return { rule: "S014", span, message: `the message "${name}" has no family`, hint };
+  }
   if (/^[a-z]\w*\?$/.test(name)) {
     const hint = `to make a field optional, put the ? after its type, as in ${name.slice(0, -1)}: string?`;
     return { rule: "S014", span, message: `"${name}" cannot be a name here`, hint };
@@ -199,6 +220,9 @@ const otherLanguageKeys: ReadonlyMap<string, string> = new Map(
     id: 'write "tag"',
     number: 'write "tag"',
     value: 'write "tag"',
+    struct: 'write "fields"',
+    request: 'write "ask"',
+    response: 'write "answer"',
     min: "write range: 1..",
     max: "write range: ..9",
     minLength: "write length: 1.. for bytes, or characters: 1..",
@@ -214,6 +238,12 @@ const otherLanguageKeys: ReadonlyMap<string, string> = new Map(
     aliases: "an alias is a type with the key type",
   }),
 );
+
+const memberKeys: ReadonlyMap<string, string> = new Map([
+  ["fields", "write struct in place of fields"],
+  ["values", "add enum: u8, or another type for the tags"],
+  ["cases", "add union: u8, or another type for the tags"],
+]);
 
 /** Keys that people write for a field with one fixed value. */
 const constantKeys: ReadonlySet<string> = new Set(["const", "constant", "equals", "fixed"]);
