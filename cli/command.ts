@@ -88,6 +88,8 @@ export function parseOptions<Options extends OptionConfigs>(
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
     const [complaint = ""] = error.message.split(/\. |\n/);
+    if (complaint === "Unknown option '--schema'" && schemaCommands.includes(command))
+      throw usageError(command, `${command} takes the path of its schema without --schema`, { cause: error });
     const [, dashed] = /'--([\w-]+)' argument is ambiguous/.exec(complaint) ?? [];
     const message =
       dashed === undefined
@@ -96,6 +98,9 @@ export function parseOptions<Options extends OptionConfigs>(
     throw usageError(command, message, { cause: error });
   }
 }
+
+/** The commands whose schema is an operand. Those that read frames or stores take it as `--schema FILE`. */
+const schemaCommands = "generate watch check diff lint fmt release freeze expand adopt recover try".split(" ");
 
 /** The items of an option such as `--emit a,b`. If the option is repeated, its lists add up. */
 export function listItems(lists: readonly string[] | undefined): readonly string[] | undefined {

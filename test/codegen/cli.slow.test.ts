@@ -69,6 +69,10 @@ describe("hawser", () => {
     [["check"], "check needs the path of a schema (see hawser check --help)"],
     [["generate", "a", "b"], "generate takes one schema, got a b"],
     [["check", "--frob", "a"], "unknown option '--frob' (see hawser check --help)"],
+    [
+      ["generate", "--schema", "a", "--out", "b"],
+      "generate takes the path of its schema without --schema (see hawser generate --help)",
+    ],
     [["check", "none.yaml"], "cannot read none.yaml: no such file or directory"],
     [["check", "--", "-h"], "cannot read -h: no such file or directory"],
     [["check", "--", "--help"], "cannot read --help: no such file or directory"],
