@@ -169,6 +169,7 @@ describe("a number has a vector with needless bytes", () => {
 
   test("which the length around it counts", () => {
     const vectors = overlongOf("", "{ type: v32, example: 1 }", "{ header: { kind: tag<u8>, length: length<v32> } }");
-    expect(Object.values(vectors)).toEqual(["01818080800001", "01058180808000"]);
+    // The last one has a byte too many, so decoders must refuse it.
+    expect(Object.values(vectors)).toEqual(["01818080800001", "01058180808000", "0106818080808000"]);
   });
 });

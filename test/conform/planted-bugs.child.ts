@@ -23,7 +23,7 @@ class Reader {
 
   varint(): number {
     let value = 0;
-    for (let shift = 0; shift < 35; shift += 7) {
+    for (let shift = 0; shift < (has("reads a sixth byte of a varint") ? 42 : 35); shift += 7) {
       const byte = this.unsigned(1);
       if (byte === 0 && shift > 0 && has("refuses an overlong varint")) throw new Error("a byte is needless");
       value += (byte & 0x7f) * 2 ** shift;

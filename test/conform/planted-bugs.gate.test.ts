@@ -53,6 +53,7 @@ test.each([
   ["keeps an absent field", "decode/all.Route.stops/mixed"],
   ["swaps two fields", "decode/all.Span/distinct"],
   ["wraps a varint", "refuse/all.Blob.id/overflow"],
+  ["reads a sixth byte of a varint", "refuse/all.Blob.id/overlong"],
   ["refuses an overlong varint", "decode/all.Blob.id/overlong-value"],
   ["takes any depth of maps", "refuse/all.Plant/too-deep-Tree"],
   ["reads a count as signed", "refuse/all.Path.points/count-sign"],

@@ -159,7 +159,7 @@ function overwritten(frame: WrittenFrame, part: WrittenPart, version: VersionMod
 function overlong({ bytes }: WrittenFrame, part: WrittenPart, version: VersionModel): readonly DamagedFrame[] {
   const isNumber = part.kind === "scalar" || part.kind === "length" || part.kind === "count";
   const step = isNumber ? part.step && firstNumber(part.step, version) : undefined;
-  if (step === undefined || (step.bytesMax === undefined && !step.isShortest)) return [];
+  if (step === undefined || (step.coding === "fixed" && !step.isShortest)) return [];
   const [start, end] = [part.bit / 8, (part.bit + part.bitCount) / 8];
   const form = longerForm(step, [...bytes.subarray(start, end)]);
   if (form === undefined) return [];
@@ -170,7 +170,7 @@ function overlong({ bytes }: WrittenFrame, part: WrittenPart, version: VersionMo
 }
 
 function longerForm(step: NumberStep, shortest: readonly number[]): readonly number[] | undefined {
-  const { longer, bits, order, isShortest, bytesMax = 0 } = step;
+  const { longer, bits, order, isShortest, bytesMax = Math.ceil(bits / 7) } = step;
   if (longer === undefined) {
     const size = isShortest ? shortest.length + 1 : bytesMax + 1;
     return Array.from({ length: size }, (_, index) => (index === size - 1 ? 0 : (shortest[index] ?? 0) | 0x80));

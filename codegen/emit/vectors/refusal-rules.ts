@@ -44,7 +44,7 @@ export const refusalRules = {
   count: "ERR_WIRE_OUT_OF_RANGE",
   /** A map has a key twice, in neighbouring entries or apart. */
   "repeated-key": "ERR_WIRE_INVALID_VALUE",
-  /** Breaks `bytesMax` or `overlong: reject`. */
+  /** A varint has more bytes than its type, `bytesMax` or `overlong: reject` allows. */
   overlong: "ERR_WIRE_OUT_OF_RANGE",
   /** One level too many, through each field that leads back to the type. */
   depth: "ERR_WIRE_TOO_DEEP",
