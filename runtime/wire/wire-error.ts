@@ -277,6 +277,7 @@ function describe(value: unknown): string {
     case "object":
       if (value === null) return "null";
       if (Array.isArray(value)) return "an array";
+      if (value instanceof Map) return "a Map";
       return ArrayBuffer.isView(value) ? `bytes (${value.byteLength})` : "an object";
     case "function":
     case "symbol":
