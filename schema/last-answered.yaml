@@ -26,7 +26,10 @@ messages:
       fields:
         index: LogIndex
         refusedEntries: { type: "list<u32, LogIndex>", doc: "For these entries, that outcome was a refusal." }
-        epoch: { type: u53?, example: 5, doc: "The entry's epoch. After a restore, another entry can have the same index." }
+        epoch:
+          type: u53?
+          example: 5
+          doc: The entry's epoch. After a restore, another entry can have the same index.
         uncheckedDigest:
           type: u32
           example: 3735928559

@@ -4,6 +4,7 @@ import { type Server, type ServerOptions, type ServerReport, startServer } from 
 import { lmdbEngine } from "hawser/server/lmdb";
 import type { JobHandler } from "hawser/service";
 import { onTestFinished } from "vitest";
+import { freePort } from "../../examples/free-ports.ts";
 import type { AnyMessage, BuiltService } from "../support/build-service.ts";
 import { build, type Club, clubOf, type Own, runner, schemaOf, type Types } from "../support/club.ts";
 import { newDirectory } from "../support/directories.ts";
@@ -53,14 +54,14 @@ export async function startPostOffice(
   const reports: ServerReport[] = [];
   const server = await startServer({
     memberId: "a",
-    address: after?.server.address ?? "tcp://127.0.0.1:0",
+    address: after?.server.address ?? `tcp://127.0.0.1:${await freePort()}`,
     engine: lmdbEngine({ directory }),
     stateMachine: clubOf(built, own),
     onReport: (report) => reports.push(report),
     ...options,
   });
   const http = httpApi({ server, api: built.api });
-  const url = await http.listen({ address: after?.url ?? "http://127.0.0.1:0" });
+  const url = await http.listen({ address: after?.url ?? `http://127.0.0.1:${await freePort()}` });
   const client = await connect({ members: { a: server.address }, codec: built.clientCodec(1) });
   const stop = async () => {
     await client.close();
