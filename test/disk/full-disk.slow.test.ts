@@ -1,8 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { cpSync, rmSync, statfsSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, rmSync, statfsSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, type TestContext, test } from "vitest";
+import { DiskSpace } from "../../runtime/server/storage/disk-space.ts";
 import { openRocksStore } from "../../runtime/storage/state/files/rocks-store.ts";
 import { NoSpaceError } from "../../runtime/storage/state/ordered-store.ts";
 import { copyStore } from "../support/copy-store.ts";
@@ -74,6 +75,21 @@ test.for([600, 7_500])(
     expect(server.status().stateOnDisk?.bytes).toBeLessThan(fileBytes / 2);
   },
 );
+
+test("rows that are deleted just after a compaction has begun cause another one", async (context) => {
+  const { data, leave } = smallDisk(context);
+  leave(100 * MiB);
+  const sizes = { fileBytes: 100 * MiB, rowBytes: 90 * MiB, keyBytes: 0 };
+  mkdirSync(data);
+  const space = new DiskSpace(data, { sizes: () => sizes, onShortage() {}, onRelief() {}, onGone() {} });
+  onTestFinished(() => space.stop());
+  space.measure();
+  expect(space.beginsCompaction()).toBe(false);
+  sizes.rowBytes = 5 * MiB;
+  expect([space.beginsCompaction(), space.beginsCompaction()]).toEqual([true, false]);
+  sizes.rowBytes = 1 * MiB;
+  expect(space.beginsCompaction()).toBe(true);
+});
 
 test("after a kill, a server starts on a disk without a free byte", async (context) => {
   const { data, leave } = smallDisk(context);

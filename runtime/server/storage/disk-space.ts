@@ -8,7 +8,7 @@ import { PLACEHOLDER_FILE } from "../../storage/state/files/checkpoint-files.ts"
 
 export interface SpaceOwner {
   sizes(): Omit<DiskSizes, "freeBytes">;
-  /** Called now and then while the tables cannot grow, or `shouldCompact` is true. */
+  /** Called now and then while the tables cannot grow, or the files should be compacted. */
   onShortage(): void;
   /** Called when a full disk has space for checkpoints again. */
   onRelief(): void;
@@ -43,7 +43,7 @@ export class DiskSpace {
    * Whether the next checkpoint should compact the files, because space is short and much was deleted. RocksDB itself
    * compacts only after further writes.
    */
-  get shouldCompact(): boolean {
+  get #shouldCompact(): boolean {
     if (this.#sizes === undefined) return false;
     const { freeBytes, fileBytes, rowBytes, keyBytes } = this.#sizes;
     const liveBytes = rowBytes + keyBytes;
@@ -53,8 +53,12 @@ export class DiskSpace {
     return isShort && fits && fileBytes <= COMPACTED_BYTES_MAX && liveBytes < COMPACT_BELOW_FRACTION * this.#peakBytes;
   }
 
-  compactionBegins(): void {
-    this.#peakBytes = 0;
+  /** Decides whether a checkpoint that begins now compacts. Rows that are deleted from now on count towards the next one. */
+  beginsCompaction(): boolean {
+    this.measure();
+    if (this.#sizes === undefined || !this.#shouldCompact) return false;
+    this.#peakBytes = this.#sizes.rowBytes + this.#sizes.keyBytes;
+    return true;
   }
 
   /** The size of the state's files, and that at which the tables stop growing; `undefined` if the engine's store is fuller. */
@@ -87,7 +91,7 @@ export class DiskSpace {
     if (this.isFull) return;
     if (wasFull) this.#owner.onRelief();
     this.#placeholder ??= this.#writePlaceholder();
-    const isShort = this.budget.roomBytes <= 0 || this.shouldCompact;
+    const isShort = this.budget.roomBytes <= 0 || this.#shouldCompact;
     if (isShort && ++this.#shortChecks % CHECKS_PER_SHORTAGE === 0) this.#owner.onShortage();
   }
 

@@ -206,8 +206,7 @@ export class StateStorage {
       checkDescriptors(this.#directory);
       const { view, summary } = viewBeside(state, working.state);
       // A compaction that meets damage would stop the server.
-      const compacts = this.space.shouldCompact && this.damage === undefined;
-      if (compacts) this.space.compactionBegins();
+      const compacts = this.damage === undefined && this.space.beginsCompaction();
       let checkpoint: CheckpointRef | undefined;
       try {
         checkpoint = await working.checkpoint(appliedIndex, this.#storeId, summary, compacts);
