@@ -6,6 +6,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
 import { service } from "hawser/service";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { freePort } from "../../examples/free-ports.ts";
 import { JobPolls } from "../../runtime/service/http/jobs/job-polls.ts";
 import { newDirectory } from "../support/directories.ts";
 import { until } from "../support/until.ts";
@@ -15,13 +16,20 @@ import { outcomes, post, workIdOf } from "./stage.ts";
 const [first, second] = [await release(1), await release(2)];
 
 /** Starts a release of the shop, in which each job has one attempt. `ends` says how the jobs have ended. */
-async function startShop({ api }: Release, { directory = "", address = "tcp://127.0.0.1:0" } = {}) {
+async function startShop({ api }: Release, { directory = "", address = "" } = {}) {
   const ends: string[] = [];
+  let lastId: unknown;
+  /** The first call of a handler runs twice. */
+  const end = (id: unknown, text: string) => {
+    if (id !== lastId) ends.push(text);
+    lastId = id;
+  };
   const reports: ServerReport[] = [];
   const ending = {
     attemptsMax: 1,
-    done: ({ name }: AnyMessage, { tracking }: AnyMessage) => void ends.push(`${name} ${tracking ?? "done"}`),
-    failed: ({ name }: AnyMessage, problem: string) => void ends.push(`${name} failed: ${problem}`),
+    done: ({ name }: AnyMessage, { tracking }: AnyMessage, { id }: AnyMessage) =>
+      end(id, `${name} ${tracking ?? "done"}`),
+    failed: ({ name }: AnyMessage, problem: string, { id }: AnyMessage) => end(id, `${name} failed: ${problem}`),
   };
   type Adding = { work: { add(job: AnyMessage, options: object): unknown } };
   const Add = ({ kind, name, currency, timeoutMs, count }: AnyMessage, { work }: Adding) => {
@@ -34,7 +42,7 @@ async function startShop({ api }: Release, { directory = "", address = "tcp://12
   const handlers = { commands: { Add }, work: { Charge: ending, Letter: ending } };
   const server = await startServer({
     memberId: "a",
-    address,
+    address: address || `tcp://127.0.0.1:${await freePort()}`,
     engine: directory === "" ? memoryEngine() : lmdbEngine({ directory }),
     stateMachine: service(api.definition, handlers as never, { oldestVersion: 1 }),
     onReport: (report) => reports.push(report),

@@ -237,10 +237,11 @@ describe("hawser rows", () => {
 describe("a service with failures", () => {
   /** Has the failed jobs 1 and 2, a job behind the first of them, and two failed timers. */
   async function failing() {
-    const state = { isBroken: true, fired: [] as unknown[] };
-    const tick = (key: unknown) => {
+    const state = { isBroken: true, fired: new Map<number, unknown>() };
+    const tick = (key: unknown, { id }: { readonly id: number }) => {
       if (state.isBroken) throw new Error("no clock");
-      state.fired.push(key);
+      // The first call runs twice.
+      state.fired.set(id, key);
     };
     const own: Own = { timers: { tick }, work: { Mail: { attemptsMax: 1 } } };
     const club = await serve(built, own);
@@ -317,7 +318,7 @@ describe("a service with failures", () => {
     club.state.isBroken = false;
     await hawser("timers", club.url, "--retry", JSON.stringify('["tick",71234]'));
     await expect.poll(() => listed("timers", club.url), patiently).toEqual([]);
-    expect(club.state.fired).toEqual([71234]);
+    expect([...club.state.fired.values()]).toEqual([71234]);
   });
 
   test("hawser log shows rows and orders without a schema, and hawser compact names each place", async () => {

@@ -139,6 +139,7 @@ const notInKsy: readonly { readonly subjects: RegExp; readonly ids: RegExp }[] =
     subjects: /^(?:hawserlog_v[6-9]|hawserstate_v[2-9])_/,
     ids: /(?:Response\.fingerprint|\.startedAfter|\.claimsDigest|\.laterIndex)\/safe/,
   },
+  { subjects: /^hawseranswered_/, ids: /\.epoch\/safe/ },
   { subjects: /^hawserowner_/, ids: /Owner\.(?:restoreIndex|restoredEpoch)\/safe/ },
   { subjects: /^signed_/, ids: /^one\.Flags\.number\/(?:range|not|safe)/ },
   { subjects: /^numbers_/, ids: /^both\.Perhaps\.(?!port)\w+\/(?:range|not|safe)|\.opaques?(?:\[0\])?\/range/ },
