@@ -54,7 +54,7 @@ test("holds what its users need, and nothing else", () => {
   // The package contains only compiled code. Source maps would refer to missing sources.
   expect(files.filter((file) => /^(codegen|runtime|generated)\/.*\.ts$|\.map$/.test(file))).toEqual([]);
   // The package contains figures and examples for readers, but no private formats.
-  expect(files.filter((file) => /^bench\/(?!README\.md$|charts\/.*\.svg$)/.test(file))).toEqual([]);
+  expect(files.filter((file) => /^bench\/(?!(?:README|TABLES)\.md$|charts\/.*\.svg$)/.test(file))).toEqual([]);
   expect(files.filter((file) => /^generated\/(?!protocol\/)/.test(file))).toEqual([]);
 });
 
