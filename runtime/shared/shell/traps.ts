@@ -8,7 +8,6 @@
  * module. The generated code of a service also replaces `Date`, and sets the traps for the network.
  */
 import nodeCrypto from "node:crypto";
-import { Agent } from "node:http";
 import { syncBuiltinESMExports } from "node:module";
 import { Socket } from "node:net";
 import { refusingConnect, refusingFetch, refusingRequest } from "./network-traps.ts";
@@ -202,7 +201,8 @@ const RANDOM_FUNCTIONS = [
 const dateTrap = new Trap(() => globalThis, "Date", observedDate);
 const networkTraps = [
   new Trap(() => globalThis, "fetch", refusingFetch),
-  new Trap(() => Agent.prototype, "addRequest", refusingRequest),
+  // An import of `node:http` would read all its exports, and so load Node's WebSocket client with megabytes of heap.
+  new Trap(() => process.getBuiltinModule("node:http").Agent.prototype, "addRequest", refusingRequest),
   new Trap(() => Socket.prototype, "connect", refusingConnect),
 ];
 const functionTraps = newFunctionTraps();
