@@ -87,6 +87,8 @@ test.each(["at once", "after a replay"])("the printed setting is refused for a c
   if (when === "at once") {
     stage.setFault(undefined);
     expect(await answer).toMatchObject({ status: 200 });
+    // The replay must give the same answer, which this behaviour does at once.
+    stage.setFault({ ...COMMAND, behaviour: "breaks" });
   } else {
     await member.child.kill();
     stage.setFault(undefined);
