@@ -90,3 +90,16 @@ test("the repetition gets the same arguments, ids and random values, and happens
   expect(first).toMatch(/^3,2,1 /);
   expect(await session.query({ type: "Read" })).toMatchObject({ notes: [{ text: first }, { text: second }] });
 });
+
+test("an entry of format 5 runs once, as it does on a member of 0.5.0", async () => {
+  let count = 0;
+  const stateMachine = notes((_, { tables }) => {
+    count += 1;
+    tables.notes.put({ id: count, text: "" });
+    return answer(`${count}`);
+  });
+  const member = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine() };
+  await using server = await startServer({ ...member, stateMachine, logFormatMax: 5, onReport() {} });
+  await using client = await connect({ members: { a: server.address }, codec });
+  expect(await client.submit(write)).toEqual(answer("1"));
+});
