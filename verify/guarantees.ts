@@ -166,7 +166,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
     simulator: ["divergence found", "wrong state kept apart"],
   },
   "The check has limits": notAGuarantee,
-  "A crashed leader leaves": notAGuarantee,
+  "A cluster's crashed leader": notAGuarantee,
   "The next leader reports": notAGuarantee,
   "A member that differs there": notAGuarantee,
   "A follower finds a difference only": notAGuarantee,
