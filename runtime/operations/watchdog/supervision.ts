@@ -26,7 +26,6 @@ export class Supervision implements WatchedMember {
   isReplaying = true;
   /** Whether the notes of the other members, with the calls that they have skipped, have yet to be read. */
   lacksSkips = false;
-  hasDiverged = false;
   readonly #options: CheckedServerOptions;
   /** Only the handlers of a service are watched. */
   readonly #handlers: HandlerWatchdog | undefined;
@@ -115,7 +114,6 @@ export class Supervision implements WatchedMember {
   }
 
   diverged(index: number): void {
-    this.hasDiverged = true;
     this.plan.diverged(index);
     this.#storeMarks();
   }

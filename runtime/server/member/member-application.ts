@@ -202,7 +202,7 @@ export class MemberApplication {
     // until then.
     if (replicated.appliedIndex < entry.index) return this.refused.promise;
     // The last answered entry is compared after it was applied.
-    if (entry.answered !== undefined && this.#parts.supervision.hasDiverged) return this.refused.promise;
+    if (entry.answered !== undefined && core.divergedIndex !== undefined) return this.refused.promise;
     backups.updateShipper();
     ship?.(entry);
     this.#parts.accessReviews.applied(replicated.service.version === version ? replicated.changes : undefined);
