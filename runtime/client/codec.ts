@@ -1,5 +1,5 @@
 import { copyIn } from "#needs-node";
-import { InvalidArgumentError, messageOf, RequestError } from "../protocol/shared/errors.ts";
+import { InvalidArgumentError, isError, messageOf, RequestError } from "../protocol/shared/errors.ts";
 import { versionsIn } from "../protocol/shared/negotiation.ts";
 import { copyOut, isBytes } from "../protocol/shared/own-bytes.ts";
 import { type PayloadDecoder, type PayloadEncoder, withSoleAnswer } from "../protocol/shared/payload-codec.ts";
@@ -131,7 +131,7 @@ export function encoded(encoder: PayloadEncoder<never> | undefined, value: unkno
 export function encodedResult({ workResult }: ClientCodec, jobType: string, result: unknown): Uint8Array {
   const type = workResult?.soleAnswers?.[jobType];
   // An error would pass for a result without fields, and its job would count as done.
-  if (type && result instanceof Error)
+  if (type && isError(result))
     throw new InvalidArgumentError(`${jobType} returned an error: throw it to fail the attempt`, { cause: result });
   const value = workResult?.ignored?.includes(jobType) ? undefined : result;
   return encoded(workResult, type ? withSoleAnswer(type, value) : value, "workResult");

@@ -1,3 +1,4 @@
+import { runInNewContext } from "node:vm";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
@@ -12,6 +13,7 @@ commands: { Pay: { args: { id: int }, refuses: Declined } }
 
 function Pay({ id }: Untyped, { tables }: Untyped) {
   tables.payments.put({ id });
+  if (id === 4) return runInNewContext("new Error('declined')");
   return Object.assign(new Error("declined"), id === 3 ? { type: "Declined" } : {});
 }
 
@@ -34,11 +36,15 @@ test("a command that returns an error changes nothing, but one of format 5 repla
   const { server, client } = await start();
   await expect.poll(() => server.status().logFormat).toBe(6);
   await expect(client.pay({ id: 2 })).rejects.toThrow("the service has a bug");
+  await expect(client.pay({ id: 4 }), "an error of another realm").rejects.toThrow("the service has a bug");
   expect(await client.pay({ id: 3 })).toEqual({ type: "Declined" });
   expect([...(server.inspect()?.rows("payments") ?? [])]).toEqual([{ id: 1 }]);
 });
 
-test("a job whose worker returns an error is not done", async () => {
+test.each([
+  ["an error", new Error("the provider is down")],
+  ["an error of another realm", runInNewContext("new Error('the provider is down')")],
+])("a job whose worker returns %s is not done", async (_, error) => {
   const build = await new Project("service: post\ncommands: { Send: {} }\njobs: { Mail: {} }\n").build();
   const ends: string[] = [];
   const Send = (_: unknown, { jobs }: Untyped) => void jobs.add({ type: "Mail" });
@@ -46,7 +52,7 @@ test("a job whose worker returns an error is not done", async () => {
   const stateMachine = build.service({ commands: { Send }, jobs: { Mail } });
   const member = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport() {} };
   await using server = await startServer({ ...member, stateMachine });
-  const client = await build.connect(server.address, { jobs: { Mail: () => new Error("the provider is down") } });
+  const client = await build.connect(server.address, { jobs: { Mail: () => error } });
   onTestFinished(() => client.$client.disconnect());
   await client.send();
   await expect.poll(() => ends[0]).toBeDefined();

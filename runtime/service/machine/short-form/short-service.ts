@@ -3,7 +3,7 @@
 import type { UnhandledJobs } from "../../../protocol/replicated/jobs/job-port.ts";
 import { versionsOf } from "../../../protocol/replicated/machine-versions.ts";
 import { FOR_ROLLBACK, oldestServed } from "../../../protocol/replicated/migrator.ts";
-import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import { InvalidArgumentError, isError } from "../../../protocol/shared/errors.ts";
 import { capabilityOf } from "../../../protocol/shared/job-names.ts";
 import { ownError } from "../../../protocol/shared/own-errors.ts";
 import { withSoleAnswer } from "../../../protocol/shared/payload-codec.ts";
@@ -147,7 +147,7 @@ function withSoleAnswers(handlers: Sections[string] = {}, { soleAnswers }: Short
 function answerOf(call: string, type: string, returned: unknown): unknown {
   const answer = withSoleAnswer(type, returned);
   // An error would pass for an answer without fields, and the command would take effect.
-  if (answer !== returned && returned instanceof Error && !hasFormerRules())
+  if (answer !== returned && isError(returned) && !hasFormerRules())
     throw ownError(new TypeError(`${call} returned an error: throw it, or return a refusal of the schema`));
   return answer;
 }
