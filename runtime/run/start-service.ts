@@ -30,6 +30,7 @@ import { checkOptions, DEFAULTS, type ProgramOptions, type StartServiceOptions, 
 import { membershipOn } from "./own-engine.ts";
 import type { SettingName } from "./setting-table.ts";
 import { Settings } from "./settings.ts";
+import { booleanOf } from "./variables.ts";
 import { WebFront } from "./web-front.ts";
 
 // The program may load a library that keeps a random function between this module and its service.
@@ -327,6 +328,8 @@ function continuousBackupOf(settings: Settings): ContinuousBackupOptions | undef
   settings.require("backupTo", ["backupKeepDays", "backupVerifyRate", "backupSameDisk"]);
   const to = settings.text("backupTo");
   if (to === undefined || settings.isOff("backupTo")) return undefined;
+  if (booleanOf(to) !== undefined || /^(none|null|undefined)$/i.test(to))
+    throw settings.wrong("backupTo", `it must be a place or off. For a directory of that name, write ./${to}`);
   const data = settings.text("etcd") === undefined ? settings.text("data") : undefined;
   if (data !== undefined && !to.includes("://") && (resolve(to) + sep).startsWith(resolve(data) + sep))
     throw settings.wrong("backupTo", "which is within the data directory, and would be lost with it");

@@ -222,6 +222,8 @@ test("during that delay connections of HTTP/2 are sent away, and their requests 
 test("a backup can be switched off, and is refused within the data", async () => {
   const settings = await place();
   await expect(start({ ...settings, backupTo: join(settings.data, "copy") })).rejects.toThrow("within the data");
+  for (const backupTo of ["none", "false", "TRUE"])
+    await expect(start({ ...settings, backupTo })).rejects.toThrow("it must be a place or off");
   expect((await start({ ...settings, backupTo: "OFF" })).server.status()).not.toHaveProperty("hasContinuousBackup");
 });
 
