@@ -52,10 +52,8 @@ Output is only coloured on a terminal; NO_COLOR=1 and FORCE_COLOR=1 change this.
 }
 
 function unknownCommand(name: string): string {
-  const near = nearestName(
-    name,
-    allCommands.map((command) => command.name),
-  );
+  const names = allCommands.map((command) => command.name);
+  const near = names.find((known) => name.length > 1 && known.startsWith(name)) ?? nearestName(name, names);
   const help = near === undefined ? `expected one of ${commandNames()}` : `did you mean ${near}?`;
   return `unknown command "${name}", ${help} (see hawser --help)`;
 }

@@ -23,6 +23,7 @@ export async function givenFrame(operands: readonly string[], isRaw: boolean): P
   const text = operands.join(" ");
   const spelled = parsed(text);
   if (spelled instanceof Uint8Array) return { bytes: spelled };
+  if (operands.length > 1 && /\.ya?ml$/.test(first)) throw new CommandError(`give a schema as --schema ${first}`);
   if (operands.length > 1)
     throw new CommandError(`expected hexadecimal digits or one file, got ${text}: ${spelled.message}`);
   const content = await readBinaryFile(first).catch((error: unknown) => {

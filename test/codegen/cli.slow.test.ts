@@ -65,6 +65,7 @@ describe("hawser", () => {
   test.each([
     [[], `expected a command: ${commands.join(", ")} (see hawser --help)`],
     [["frob"], `unknown command "frob", expected one of ${commands.join(", ")} (see hawser --help)`],
+    [["gen"], 'unknown command "gen", did you mean generate? (see hawser --help)'],
     [["chekc"], 'unknown command "chekc", did you mean check? (see hawser --help)'],
     [["check"], "check needs the path of a schema (see hawser check --help)"],
     [["generate", "a", "b"], "generate takes one schema, got a b"],

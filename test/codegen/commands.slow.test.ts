@@ -286,6 +286,7 @@ messages:
       'cannot read 7a7: no such file or directory, and it is not hexadecimal, since two digits make a byte, and "7a7" has 3',
     ],
     [["frame"], "cannot read frame: no such file or directory, and it is not hexadecimal"],
+    [["shop.yaml", "7a"], "give a schema as --schema shop.yaml"],
     [["7a", "7"], 'expected hexadecimal digits or one file, got 7a 7: two digits make a byte, and "7" has 1'],
     [
       ["7a", "frame"],
