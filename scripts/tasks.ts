@@ -123,6 +123,7 @@ const schemas: readonly (readonly [schema: string, out: string, emit: readonly O
   ["test/released/programs/billing/schema.yaml", "test/released/programs/billing/generated", ["typescript"]],
   ["test/released/programs/courier/courier.yaml", "test/released/programs/courier/generated", ["typescript"]],
   ["test/released/programs/ferry/schema.yaml", "test/released/programs/ferry/generated", ["typescript"]],
+  ["test/released/programs/orchard/schema.yaml", "test/released/programs/orchard/generated", ["typescript"]],
   ["test/released/programs/stock/stock.yaml", "test/released/programs/stock/generated", ["typescript"]],
   ["test/released/programs/wallet/schema.yaml", "test/released/programs/wallet/generated", ["typescript"]],
   ["test/released/programs/tails/club/schema.yaml", "test/released/programs/tails/club/generated", ["typescript"]],

@@ -1,6 +1,6 @@
 /** Opens the fixtures of services, and lists the kinds of records in them. */
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, vi } from "vitest";
 import { decodeTablesMessage } from "../../generated/tables/codec.ts";
@@ -15,7 +15,8 @@ export async function prepareStore<Content extends { readonly atUnixMs: number }
 ): Promise<{ readonly directory: string; readonly content: Content; readonly isRestored: boolean }> {
   const [content, folder] = [contentOf<Content>(fixture), unpack(fixture)];
   setClock(content.atUnixMs + 1_000);
-  if (fixture.includes("-disk-")) execFileSync("tar", ["-xf", "state.tar"], { cwd: folder });
+  for (const packed of ["state.tar", "kept.tar"])
+    if (existsSync(join(folder, packed))) execFileSync("tar", ["-xf", packed], { cwd: folder });
   if (/-(stopped|killed)$/.test(fixture)) return { directory: folder, content, isRestored: false };
   const source = fixture.endsWith("-backup") ? join(folder, "backup") : archiveIn(folder);
   const directory = join(folder, "data");

@@ -7,7 +7,7 @@ import { contentOf, etcdWith } from "./open-store.ts";
 import { type Program, type Running, startProgram, type TailContent } from "./programs/tails/program.ts";
 import { prepareStore, setClock } from "./service-stores.ts";
 
-/** A store of `fixtures/0.5.0/tails` that today's code has opened. */
+/** A store of the fixtures that today's code has opened. */
 export interface OpenTail {
   readonly content: TailContent;
   readonly running: Running;
@@ -15,17 +15,25 @@ export interface OpenTail {
   expectSameAfterRestart(): Promise<void>;
 }
 
-/**
- * Opens a store that 0.5.0 has left at a kill, and checks that it has what its operator saw. The start fails with
- * `ERR_DIVERGED` if an entry of the tail gets another digest.
- */
-export async function openTail(
+/** Opens a store that 0.5.0 has left at a kill. */
+export function openTail(
   program: Program,
   fixture: string,
   stateStorage: ServerOptions["stateStorage"] = "memory",
 ): Promise<OpenTail> {
+  return openStore(program, `0.5.0/tails/${fixture}`, stateStorage);
+}
+
+/**
+ * Opens a store, and checks that it has what its operator saw. The start fails with `ERR_DIVERGED` if an entry of the
+ * tail gets another digest.
+ */
+export async function openStore(
+  program: Program,
+  store: string,
+  stateStorage: ServerOptions["stateStorage"],
+): Promise<OpenTail> {
   serveOlderVersions();
-  const store = `0.5.0/tails/${fixture}`;
   const content = contentOf<TailContent>(store);
   const newEngine = await enginesOf(store, content);
   const reports: ServerReport[] = [];

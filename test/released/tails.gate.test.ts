@@ -17,6 +17,11 @@ import { deployOn, expectStoredAnswers, type OpenTail, openTail } from "./tail-t
 
 // Opens the stores that 0.5.0 has left at a kill. README.md says which rule each of their tails breaks.
 
+const slips = [
+  { text: "error", count: 1 },
+  { text: "filtered", count: 2 },
+];
+
 describe("on LMDB", () => {
   test.each(["library-pending-killed", "library-pending-archive"])("%s", pendingLibrary);
   test("library-pending-killed upgrades at its start", async () => {
@@ -37,6 +42,12 @@ describe("on LMDB", () => {
   });
   test("library-stalled-killed, repaired", () => repairedLibrary("library-stalled-killed"));
   test("library-stalled-killed, cancelled", () => cancelledLibrary("library-stalled-killed"));
+  test("library-slips-killed", async () => {
+    const tail = await openTail(library, "library-slips-killed");
+    expect(tail.content.rows["notes"]).toEqual(expect.arrayContaining(slips));
+    await expectCommonRules(tail);
+    for (const { text } of slips) await expect(tail.running.submit(1, { type: "Note", text })).rejects.toThrow("bug");
+  });
   test("gauge-nan-killed", () => unreleasedGauge("gauge-nan-killed"));
   test("gauge-edition-2-killed", () => unreleasedGauge("gauge-edition-2-killed"));
   test("kiosk-draft-killed", unreleasedKiosk);

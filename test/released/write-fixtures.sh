@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Writes fixtures in fixtures/0.5.0/tails by the code of 0.5.0: README.md says what they are.
+# Writes fixtures: README.md says what they are.
 #
-#     write-fixtures.sh STORY:KIND …
+#     write-fixtures.sh STORY:KIND …    in fixtures/0.5.0/tails, by the code of 0.5.0
+#     write-fixtures.sh 0.6.0           fixtures/0.6.0, by the code of this checkout
 set -euo pipefail
 
-: "${1:?usage: write-fixtures.sh STORY:killed|disk-killed|etcd|archive …}"
+: "${1:?usage: write-fixtures.sh 0.6.0, or STORY:killed|disk-killed|etcd|archive …}"
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
 programs=test/released/programs
@@ -20,6 +21,23 @@ pack() {
     --exclude 'work-*' --exclude space-for-start "$(basename "$1")"
   rm -r "$1"
 }
+# Runs a program that writes the fixture in its last argument, and may end by killing itself.
+write() {
+  local fixture=${*: -1}
+  rm -rf "$fixture"
+  run "$@" || [ $? -eq 137 ]
+  for folder in archive kept state; do pack "$fixture/$folder"; done
+  find "$fixture" -name '*.sock' -delete
+  find "$fixture" -type f ! -name content.json ! -name store.json -exec gzip -n9 {} +
+}
+
+if [ "$1" = 0.6.0 ]; then
+  cd "$root"
+  for kind in stopped killed disk-stopped disk-killed etcd backup archive; do
+    write $programs/orchard/write-orchard.child.ts $kind "$here/fixtures/0.6.0/orchard-$kind"
+  done
+  exit
+fi
 
 old=$(mktemp -d)
 trap 'rm -rf "$old"' EXIT
@@ -48,11 +66,5 @@ for name in "$@"; do
     if [ "$story" = gauge-edition-2 ]; then echo "edition: 2" >>$programs/tails/gauge/schema.yaml; fi
     generate $programs/tails/gauge
   fi
-  fixture=$here/fixtures/0.5.0/tails/$story-$kind
-  rm -rf "$fixture"
-  run $programs/tails/write-tail.child.ts "$story" "$kind" "$fixture" || [ $? -eq 137 ]
-  pack "$fixture/archive"
-  pack "$fixture/state"
-  find "$fixture" -name '*.sock' -delete
-  find "$fixture" -type f ! -name content.json ! -name store.json -exec gzip -n9 {} +
+  write $programs/tails/write-tail.child.ts "$story" "$kind" "$here/fixtures/0.5.0/tails/$story-$kind"
 done

@@ -61,6 +61,13 @@ const stories: Readonly<Record<string, Story>> = {
       await changeTo(2);
     },
   },
+  "library-slips": {
+    program: library,
+    beforeSnapshot: fillLibrary,
+    async tail() {
+      for (const text of ["error", "filtered"]) await call(1, { type: "Note", text });
+    },
+  },
   "club-pending": {
     program: club,
     beforeSnapshot: () => changeTo(1).then(() => call(1, { type: "Join" })),

@@ -20,7 +20,13 @@ function libraryService(): Service {
           tables.books.put({ id, title, tags: ["new"] });
           return { id, workId: jobs.add({ type: "Bind", text: title }) };
         },
-        Note: ({ text }, { tables }) => void tables.notes.put({ text, count: 1 }),
+        Note({ text }, { tables }) {
+          // `hasCommonRules` refuses an async filter, which keeps all rows, and a returned error.
+          const filter = async () => false;
+          const count = text === "filtered" ? tables.shelves.page({}, { filter: filter as never }).rows.length : 1;
+          tables.notes.put({ text, count });
+          return (text === "error" ? new Error("not noted") : undefined) as undefined;
+        },
         // `strictHandlers` refuses these two.
         Draw: () => ({ isDrawn: Math.random() < 1 }),
         Scan({ reads }, { tables }) {
