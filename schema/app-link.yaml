@@ -9,7 +9,7 @@ doc: >
 
 versions:
   1: { status: frozen, packing: byte, doc: "The first format." }
-  2: { status: draft, packing: byte, doc: "A member proves which store it follows." }
+  2: { status: frozen, packing: byte, doc: "A member proves which store it follows." }
 
 frame:
   magic: happ
@@ -42,6 +42,7 @@ messages:
       fields:
         proof:
           type: bytes[32]
+          example: 0123456789abcdef0123456789abcdef
           doc: The HMAC-SHA-256 of the text "hawser member", with the secret of the engine as its key.
 
     AddressCheck:
@@ -51,4 +52,4 @@ messages:
         A member sends this to the address that it announces for itself, to learn whether the frame reaches it or
         another server. Every receiver closes the connection.
       fields:
-        nonce: { type: "bytes[16]", doc: "Random bytes that only the sending process knows." }
+        nonce: { type: "bytes[16]", example: 0123456789abcdef, doc: "Random bytes that only the sending process knows." }

@@ -5,7 +5,7 @@
 protocol: hawserkept
 doc: Describes a kept state, so that a server can list it and delete it without reading it.
 
-versions: { 1: { status: draft, packing: byte, doc: "The first format." } }
+versions: { 1: { status: frozen, packing: byte, doc: "The first format." } }
 
 frame:
   version: u8

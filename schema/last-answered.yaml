@@ -5,7 +5,7 @@
 protocol: hawseranswered
 doc: Tells a single server's next process which entries it must not skip, and what their callers were told.
 
-versions: { 1: { status: draft, packing: byte, doc: "The first format." } }
+versions: { 1: { status: frozen, packing: byte, doc: "The first format." } }
 
 frame:
   version: u8

@@ -47,7 +47,7 @@ versions:
   5: { status: frozen, packing: byte, doc: "A refusal is a value with named fields." }
   6: { status: frozen, packing: byte, doc: "A worker says if a job has run, but its result is invalid." }
   7:
-    status: draft
+    status: frozen
     packing: byte
     doc: A server says that a request id belongs to another command, and whether the end of a session releases anything.
 

@@ -7,7 +7,7 @@ doc: A place between two keys of a table or an index. It is the place just below
 
 versions:
   1: { status: frozen, packing: byte, doc: "The first format." }
-  2: { status: draft, packing: byte, doc: "Encrypts a cursor of version 1. A log in format 6 has these." }
+  2: { status: frozen, packing: byte, doc: "Encrypts a cursor of version 1. A log in format 6 has these." }
 
 frame:
   version: u8

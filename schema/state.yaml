@@ -7,7 +7,7 @@ doc: What a member with its state on disk stores beside the rows, which keep the
 
 versions:
   1: { status: frozen, packing: byte, doc: "The first format." }
-  2: { status: draft, packing: byte, doc: "Only for a KeyAnswer with claimsDigest, which needs format 6 of the log." }
+  2: { status: frozen, packing: byte, doc: "Only for a KeyAnswer with claimsDigest, which needs format 6 of the log." }
 
 frame:
   version: u8

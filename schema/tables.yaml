@@ -17,7 +17,7 @@ versions:
       Adds events that wait for a migration, and its undo log, which are gone when the migration has ended. Also adds
       the own keys and the parts of jobs, which exist only while the log has format 3.
   4: { status: frozen, packing: byte, doc: "Adds the digest of the rows that await a conversion." }
-  5: { status: draft, packing: byte, doc: "A failed job can be final. Only a log in format 6 has such rows." }
+  5: { status: frozen, packing: byte, doc: "A failed job can be final. Only a log in format 6 has such rows." }
 
 frame:
   magic: rows
