@@ -71,10 +71,16 @@ export class QueryEvidence {
 
   /** This member's note while no query runs. */
   note(now: number): QueryNote {
-    const refused = [...(this.#inherited ?? [])].filter(([, finding]) => isGuilty(this.#kindOf(finding, now)));
+    const inherited = [...(this.#inherited ?? [])];
+    const refused = inherited.filter(([, finding]) => isGuilty(this.#kindOf(finding, now)));
+    // A restarted member can be back before the next leader is elected, which must still find these.
+    const suspects = inherited
+      .filter(([key, { kind, seenAt }]) => !isGuilty(kind) && !this.#ended.has(key) && now < seenAt + SUSPECTED_MS)
+      .map(([key]) => key)
+      .slice(0, WAITING_MAX);
     return {
       type: "QueryNote",
-      waiting: [...this.#waiting].map(digestOf),
+      waiting: [...new Set([...this.#waiting, ...suspects])].map(digestOf),
       refused: refused.map(([key]) => digestOf(key)),
     };
   }
@@ -156,6 +162,8 @@ function digestOf(key: string): Uint8Array {
 export const REFUSED_MINUTES = 10;
 /** Clients with unanswered calls try to reconnect several times within this time. */
 const RESENDS_MS = 10_000;
+/** Longer than an election and the resends after it. */
+const SUSPECTED_MS = 60_000;
 /** Longer than the watchdog takes to name a call. */
 const SLOW_PATIENCE_MS = 6_000;
 const STUCK_PATIENCE_MS = 3_000;

@@ -47,6 +47,18 @@ test("a process passes on only what has stopped its own member", () => {
   expect(newLeader(noteOf("other", { stuck: query })).note(5_000).refused).toEqual([]);
 });
 
+test.each([{ waiting: [query] }, { slow: query }])(
+  "a member that is back before the election leaves its suspect to the next leader, case %#",
+  (fields) => {
+    const restarted = new QueryEvidence("other");
+    restarted.learn(noteOf("other", fields), 0);
+    expect(newLeader(noteOf("other", restarted.note(5_000))).verdictOn(query, 0)).toBe("trial");
+    expect(restarted.note(60_000).waiting).toEqual([]);
+    restarted.ended(query, "trial");
+    expect(restarted.note(5_000).waiting).toEqual([]);
+  },
+);
+
 test("a new leader notes a query until its first run has ended", () => {
   const evidence = newLeader();
   expect([evidence.arrived(query, 0), evidence.arrived(query, 0)]).toEqual([true, false]);
