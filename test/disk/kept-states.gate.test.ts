@@ -15,7 +15,7 @@ import {
 import { etcdEngine } from "hawser/server/etcd";
 import { lmdbEngine } from "hawser/server/lmdb";
 import { memoryEngine } from "hawser/server/memory";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type EtcdCluster, startEtcdCluster } from "../../examples/cluster/etcd-process.ts";
 import { LocalCluster } from "../../examples/own-engine/local-cluster.ts";
 import { decodeKeptMessage, encodeKeptMessage } from "../../generated/kept-state/codec.ts";
@@ -236,6 +236,16 @@ describe.each(["memory", "disk"] as const)("with the state in %s", (stateStorage
     expect(readdirSync(folderIn(directory)).sort()).toEqual(
       [basename(later?.place ?? ""), `${later?.name}.label`].sort(),
     );
+  });
+
+  test("a clock that was behind at the upgrade does not shorten its 14 days", async () => {
+    const directory = await oldStore();
+    const rightNow = Date.now;
+    const beganAt = rightNow();
+    const clock = vi.spyOn(Date, "now").mockImplementation(() => rightNow() - 2 * KEPT_MS);
+    onTestFinished(() => clock.mockRestore());
+    const served = await startIn(directory, { stateMachine: secondCode(2) });
+    expect(keptBy(served)[0]?.expiresAtUnixMs).toBeGreaterThan(beganAt + 0.9 * KEPT_MS);
   });
 
   test("hawser compact deletes it, so that an erased row is in no file", async () => {

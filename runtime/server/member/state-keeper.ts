@@ -44,7 +44,8 @@ export class StateKeeper {
   async keep(prefix: string, change: KeptChange, write: WriteState): Promise<string> {
     const { history } = this.#parts.state.replicated;
     const { from: fromVersion, to: toVersion } = change;
-    const keptAt = Date.now();
+    // By a clock that is behind, the state would expire as soon as that clock is corrected.
+    const keptAt = Math.max(Date.now(), Math.floor(this.#parts.core.serviceUnixMs));
     const facts = { fromVersion, toVersion, ...positionOf(history), keptAt, expiresAt: keptAt + KEPT_MS };
     // A restored store can reach an index again, and a clock a time.
     const name = `${prefix}-${compactTime(keptAt)}-entry-${history.index}`;
