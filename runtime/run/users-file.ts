@@ -6,7 +6,9 @@ import { refuse, type Skip } from "./invalid-entries.ts";
 
 /** The users of a file. */
 export interface Users {
+  /** Also those on invalid lines, so that a mistake does not free a name for a JWT. */
   readonly names: ReadonlySet<string>;
+  readonly hasTokens: boolean;
   nameOf(token: string): string | undefined;
 }
 
@@ -16,23 +18,25 @@ export interface Users {
  * `InvalidArgumentError`s, and quote nothing from the file.
  */
 export function parseUsers(bytes: Uint8Array, fileName: string, skip: Skip = refuse): Users {
-  const names = new Map<string, string>();
+  const names = new Set<string>();
+  const nameByDigest = new Map<string, string>();
   const sharedDigests = new Set<string>();
   for (const [index, line] of keyFileText(bytes, fileName)
     .split(/\r\n?|\n/)
     .entries()) {
     const [name = "", token = "", ...rest] = line.trim().split(/\s+/);
     if (name === "" || name.startsWith("#")) continue;
+    names.add(name);
     const digest = digestOf(token);
-    const isTaken = (names.get(digest) ?? name) !== name;
+    const isTaken = (nameByDigest.get(digest) ?? name) !== name;
     if (isTaken) sharedDigests.add(digest);
     const problem = isTaken ? "has the token of another user" : problemOf(name, token, rest);
-    if (problem === undefined) names.set(digest, name);
+    if (problem === undefined) nameByDigest.set(digest, name);
     else skip(new InvalidArgumentError(`line ${index + 1} of ${fileName} ${problem}`));
   }
   // Otherwise one of the users with such a token would act as the other.
-  for (const digest of sharedDigests) names.delete(digest);
-  return { names: new Set(names.values()), nameOf: (token) => names.get(digestOf(token)) };
+  for (const digest of sharedDigests) nameByDigest.delete(digest);
+  return { names, hasTokens: nameByDigest.size > 0, nameOf: (token) => nameByDigest.get(digestOf(token)) };
 }
 
 function problemOf(name: string, token: string, rest: readonly string[]): string | undefined {

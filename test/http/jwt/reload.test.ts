@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { fileWith, startMirror } from "./stage.ts";
+import { fileWith, Signer, startMirror } from "./stage.ts";
 
 const [ann, bob, cy] = ["a".repeat(16), "b".repeat(16), "c".repeat(16)];
 const claimsOf = (...owners: readonly string[]) =>
@@ -29,6 +29,16 @@ test("a removed user loses access although another line is invalid", async () =>
 test("a token of two users admits neither", async () => {
   const { httpUsers, reload } = await start();
   expect(await reload(httpUsers, `ann ${bob}\nbob ${bob}\ncy ${cy}`)).toEqual([401, 401, 200]);
+});
+
+test.each(["ann short", `ann ${bob}\nbob ${bob}`])("no JWT gets the name of a user in %j", async (text) => {
+  const [signer, httpUsers] = [new Signer(), fileWith(`ann ${ann}`)];
+  const mirror = await startMirror({ httpUsers, httpJwtKeys: fileWith(signer.pem) });
+  writeFileSync(httpUsers, text);
+  mirror.reload();
+  expect(await mirror.statuses(await signer.sign({ sub: "ann" }), await signer.sign({ sub: "dan" }))).toEqual([
+    401, 200,
+  ]);
 });
 
 test("removed claims are gone although another entry has an invalid name", async () => {
