@@ -1,6 +1,7 @@
 import { createReadStream, fstatSync, fsync, ftruncateSync, statSync, write } from "node:fs";
 import { promisify } from "node:util";
 import type { BackupInfo } from "../../runtime/operations/backup/backup-file.ts";
+import { messageOf } from "../../runtime/protocol/shared/errors.ts";
 import { CommandError } from "../command.ts";
 import { describeStore } from "../describe.ts";
 import { replaceFile } from "../replace-file.ts";
@@ -46,7 +47,14 @@ async function identityInFile(path: string): Promise<BackupInfo["identity"]> {
   const { readBackup } = await import("../../runtime/operations/backup/backup-file.ts");
   try {
     for await (const { info } of readBackup(createReadStream(path))) return info.identity;
-  } catch {}
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException;
+    // Nothing can be restored from a damaged file, but another user or a newer hawser may read this one.
+    if (code !== "ENOENT" && code !== "ERR_BACKUP_DAMAGED") {
+      const problem = `${path} may be a backup of another store, and cannot be read (${messageOf(cause)})`;
+      throw new CommandError(`${problem}. Name another file, or remove it`, { cause });
+    }
+  }
   return undefined;
 }
 

@@ -85,6 +85,17 @@ test("a server that has lost its data does not replace the backup of that data, 
   expect((await backup(restored.admin.address, "--out", at("b"))).code).toBe(0);
 });
 
+test("a backup does not replace that of a newer hawser, whose store is unknown", async () => {
+  const { at, backup } = operator();
+  const { admin } = await start(at("data"), "bank");
+  await backup(admin.address, "--out", at("b"));
+  const newer = readFileSync(at("b"));
+  newer["hawserbk".length] = 200;
+  writeFileSync(at("b"), newer);
+  expect(await backup(admin.address, "--out", at("b"))).toEqual(saying(2, "may be a backup of another store"));
+  expect(readFileSync(at("b"))).toEqual(newer);
+});
+
 test("a backup replaces that of its own service or a file without a name, and never that of another service", async () => {
   const { at, backup } = operator();
   const [warehouse, bank] = [await start(at("one"), "warehouse"), await start(at("two"), "bank")];
