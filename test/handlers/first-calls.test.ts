@@ -91,6 +91,25 @@ test("the repetition gets the same arguments, ids and random values, and happens
   expect(await session.query({ type: "Read" })).toMatchObject({ notes: [{ text: first }, { text: second }] });
 });
 
+test("a wrapper's own changes take effect with the first call", async () => {
+  const stateMachine = notes((_, { tables }) => {
+    tables.notes.put({ id: 1, text: "" });
+    return answer();
+  });
+  const apply = stateMachine.apply.bind(stateMachine);
+  const wasSet: boolean[] = [];
+  stateMachine.apply = (bytes, context) => {
+    wasSet.push(context.timers.cancel("audit"));
+    context.timers.set("audit", context.atUnixMs + 86_400_000);
+    return apply(bytes, context);
+  };
+  const member = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine() };
+  await using server = await startServer({ ...member, stateMachine, onReport() {} });
+  await using client = await connect({ members: { a: server.address }, codec });
+  expect([await client.submit(write), await client.submit(write)]).toEqual([answer(), answer()]);
+  expect(wasSet).toEqual([false, true]);
+});
+
 test("an entry of format 5 runs once, as it does on a member of 0.5.0", async () => {
   let count = 0;
   const stateMachine = notes((_, { tables }) => {

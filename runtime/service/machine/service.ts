@@ -173,7 +173,7 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
     const isChecked = handler?.isRepeatable === true;
     // The command's bytes are views, which the handler may change before it runs a second time.
     const unchanged = isChecked ? bytes : new Uint8Array(bytes);
-    calls.begin(context, schemaVersion);
+    calls.begin(context, schemaVersion, isChecked);
     try {
       const own = {
         id,

@@ -31,6 +31,8 @@ export class Transactions implements Transactor {
   readonly hasRemovals: boolean;
   schemaVersion = 1;
   #context: ApplyContext | undefined;
+  /** A wrapper of the service may have staged changes before the running transaction. A repetition would lose those. */
+  #canRepeat = false;
 
   constructor(code: ServiceCode, database: Database) {
     this.code = code;
@@ -89,15 +91,17 @@ export class Transactions implements Transactor {
    */
   checkFirstCall(first: Effects | undefined, answer: Uint8Array | undefined): Effects | undefined {
     const { unchecked } = this.runner;
-    if (unchecked === undefined) return undefined;
+    if (unchecked === undefined || !this.#canRepeat) return undefined;
     const effects = effectsOf(this.database, this.context, answer);
     if (first !== undefined) return void checkRepeated(unchecked, first, effects);
     if (effects !== undefined) this.actions.returnDraws();
     return effects;
   }
 
-  begin(context: ApplyContext, schemaVersion: number): void {
+  /** `isChecked`: whether the handler is known to be repeatable. */
+  begin(context: ApplyContext & Partial<WithSystemCalls>, schemaVersion: number, isChecked = false): void {
     this.#context = context;
+    this.#canRepeat = !isChecked && context.system?.stagedChanges().length === 0;
     this.schemaVersion = schemaVersion;
     this.database.activeVersion = context.version;
     this.actions.forgetDraws();
