@@ -5,7 +5,6 @@ import { type Admission, allowancesOf, defaultAllowances, type Rates, ratesProbl
 import type { ServerEvent } from "../protocol/server/server-events.ts";
 import { capabilityOf } from "../protocol/shared/job-names.ts";
 import { wrongOption } from "../protocol/shared/option-errors.ts";
-import { warn } from "../shared/shell/call-safely.ts";
 import { checkKeys, describe } from "../shared/shell/check-options.ts";
 
 /**
@@ -34,31 +33,8 @@ export interface AdmissionOptions {
 
 /** Throws `InvalidArgumentError` if the value is not a function. */
 export function checkAuthorize(authorize: Authorize | undefined): Authorize | undefined {
-  if (authorize === undefined) return undefined;
-  if (typeof authorize === "function") return warningOfUnknownProperties(authorize);
+  if (authorize === undefined || typeof authorize === "function") return authorize;
   throw wrongOption("authorize", `is ${describe(authorize)}, it must be a function`);
-}
-
-/**
- * Warns of unknown properties, because a misspelt `limits` would silently disable a rate limit. No client is refused for
- * them, because earlier releases ignored such properties.
- */
-function warningOfUnknownProperties(authorize: Authorize): Authorize {
-  let hasWarned = false;
-  return async (request) => {
-    const answer = await authorize(request);
-    const name = hasWarned ? undefined : unknownPropertyOf(answer);
-    if (name === undefined) return answer;
-    hasWarned = true;
-    const forms = "{ allow: true, limits } or { allow: false, reason }";
-    warn(`authorize answered with the property ${describe(name)}, which is ignored: write ${forms}`);
-    return answer;
-  };
-}
-
-function unknownPropertyOf(answer: unknown): string | undefined {
-  if (typeof answer !== "object" || answer === null || !("allow" in answer)) return undefined;
-  return Object.keys(answer).find((name) => name !== "allow" && name !== "limits" && name !== "reason");
 }
 
 /** Throws `InvalidArgumentError` if the value is not a function, or if nothing would read its claims. */

@@ -38,12 +38,15 @@ export type ReadDecision =
 export function readDecision(answer: unknown): ReadDecision {
   if (answer === true) return { type: "yes", limits: undefined };
   if (answer === false) return { type: "no", detail: DEFAULT_REASON };
-  if (typeof answer !== "object" || answer === null || !("allow" in answer)) return rubbish(answer);
+  if (typeof answer !== "object" || answer === null || !("allow" in answer)) return rubbish(typeof answer);
   if (answer.allow === false) {
     const reason = "reason" in answer ? answer.reason : undefined;
     return { type: "no", detail: typeof reason === "string" && reason !== "" ? refusalOf(reason) : DEFAULT_REASON };
   }
-  if (answer.allow !== true) return rubbish(answer);
+  if (answer.allow !== true) return rubbish(typeof answer);
+  // A misspelt `limits` would disable a rate limit.
+  const unknown = Object.keys(answer).find((name) => name !== "allow" && name !== "limits" && name !== "reason");
+  if (unknown !== undefined) return rubbish(`with the property ${JSON.stringify(unknown)}`);
   const limits: unknown = Reflect.get(answer, "limits");
   if (limits === undefined) return { type: "yes", limits };
   const problem = ratesProblem(limits);
@@ -51,11 +54,11 @@ export function readDecision(answer: unknown): ReadDecision {
   return { type: "yes", limits: limits as Rates };
 }
 
-function rubbish(answer: unknown): ReadDecision {
+function rubbish(answered: string): ReadDecision {
   const forms = "true, false, { allow: true, limits } or { allow: false, reason }";
   return {
     type: "rubbish",
-    error: new InvalidArgumentError(`authorize answered ${typeof answer}, it must answer ${forms}`),
+    error: new InvalidArgumentError(`authorize answered ${answered}, it must answer ${forms}`),
   };
 }
 

@@ -136,15 +136,10 @@ describe("a service without `caller`", () => {
     expect(statuses(await many(9, () => post(`${open.url}/commands/Sign`)))).toEqual({ 200: 9 });
   });
 
-  test("warns once of an unknown property in the answers of `authorize`, and refuses nobody for it", async () => {
-    const warnings = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-    onTestFinished(() => warnings.mockRestore());
+  test("admits nobody if `authorize` misspells `limits`", async () => {
     const authorize = () => ({ allow: true, rates: { requestsPerSecond: 0.01 } }) as const;
     const { url } = await startBank({ user: userByName }, { authorize });
-    expect(statuses(await many(3, () => post(`${url}/commands/Sign`, {}, as("bob"))))).toEqual({ 200: 3 });
-    expect(warnings.mock.calls.map(([text]) => String(text)).filter((text) => text.includes("authorize"))).toEqual([
-      expect.stringMatching(/"rates".*\{ allow: true, limits \}/),
-    ]);
+    expect(statuses(await many(3, () => post(`${url}/commands/Sign`, {}, as("bob"))))).toEqual({ 503: 3 });
   });
 
   test("holds a user to the rate that `authorize` gives", async () => {
