@@ -34,19 +34,6 @@ export function afterStopped(bytes: Uint8Array, start: number, text: string, end
   return (bytes[likely] === stop ? likely : findByte(bytes, likely, end, stop, "")) + 1;
 }
 
-/** Whether the elements of a list end at `offset`. `start` is the offset of the list. */
-export function isStop(
-  bytes: Uint8Array,
-  offset: number,
-  end: number,
-  stop: number,
-  path: string,
-  start: number,
-): boolean {
-  if (offset >= end) throw truncatedValue(path, start, end, offset - start + 1);
-  return bytes[offset] === stop;
-}
-
 /** The end of the content that is padded with `fill` up to `end`. */
 export function endOfFilled(bytes: Uint8Array, start: number, end: number, fill: number): number {
   let last = end;

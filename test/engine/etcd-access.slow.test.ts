@@ -48,8 +48,8 @@ describeWithEtcd("an etcd that does not trust everybody", () => {
     }
     expect(application.payloads).toEqual(["round 1", "round 2", "round 3"]);
     // Newer versions of etcd only allow administrators to compact.
-    expect(reports.filter(({ type }) => type !== "compactionDenied")).toEqual([]);
-    expect(reports.length).toBeLessThanOrEqual(1);
+    expect(reports.filter(({ type }) => type !== "compactionDenied")).toMatchObject([{ type: "storeCreated" }]);
+    expect(reports.length).toBeLessThanOrEqual(2);
     const other = await startMember({ ...options, memberId: "b" });
     await engine.stop();
     await leading(other);

@@ -142,8 +142,11 @@ describeWithEtcd("when etcd fails", () => {
       onReport: (report: EtcdEngineReport) => reports.push(report),
     };
     await startMember(options);
-    await expect.poll(() => reports.length).toBe(1);
-    expect(reports).toEqual([{ type: "storageFillsUp", storageBytes: expect.any(Number), storageQuotaBytes: 20_000 }]);
+    await expect.poll(() => reports.length).toBe(2);
+    expect(reports.toSorted((a, b) => a.type.localeCompare(b.type))).toEqual([
+      { type: "storageFillsUp", storageBytes: expect.any(Number), storageQuotaBytes: 20_000 },
+      { type: "storeCreated", place: expect.any(String) },
+    ]);
   });
 
   test("etcd was emptied under the members: they end, and a new log is not begun under old state", async () => {

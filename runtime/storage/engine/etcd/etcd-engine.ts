@@ -732,8 +732,6 @@ export class EtcdEngine implements ConsensusEngine {
 
   #report(event: EngineReport): void {
     this.#application?.onReport?.(event);
-    // The engine's own `onReport` gets only the kinds that `EtcdEngineReport` has always had.
-    if (event.type === "engineProblem" || event.type === "storeCreated" || event.type === "storageStalls") return;
     this.#options.onReport(event);
   }
 

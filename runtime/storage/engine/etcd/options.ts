@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import type { MemberId } from "../../../protocol/index.ts";
+import type { EngineReport } from "../../../protocol/server/engine-event.ts";
 import { InvalidArgumentError, messageOf } from "../../../protocol/shared/errors.ts";
 import { wrongOption } from "../../../protocol/shared/option-errors.ts";
 import { isOnLoopback } from "../../../security/access/local.ts";
@@ -91,36 +92,13 @@ export interface EtcdSnapshotOptions {
 
 /** An event for the operator about the store. */
 export type EtcdEngineReport =
-  /**
-   * etcd's store has reached 80 % of `storageQuotaBytes` or more. At its quota etcd accepts no writes until an operator
-   * makes space. The event is repeated at each further percent.
-   */
-  | { readonly type: "storageFillsUp"; readonly storageBytes: number; readonly storageQuotaBytes: number }
-  /**
-   * The user of etcd may not compact, which newer versions allow only to administrators. Let etcd delete its history in
-   * another way, for example with its flag `--auto-compaction-retention`. Reported once.
-   */
-  | { readonly type: "compactionDenied"; readonly message: string }
+  | EngineReport
   /**
    * Another process already runs under this member's name. This member does not lead, because clients would be sent to
    * the address of the other one. Stop one of them, or give it its own name. If it belongs to another service, that
    * service also needs its own `prefix`.
    */
-  | { readonly type: "nameTaken"; readonly memberId: MemberId }
-  /** Some data that a snapshot replaces could not be deleted. The next snapshot deletes it. */
-  | { readonly type: "cleanupFailed"; readonly error: Error }
-  /**
-   * Fewer than two members run and have a recent snapshot on their own disks, so the log cannot be truncated, and
-   * etcd's store has reached a quarter of `storageQuotaBytes`. The event is repeated at each further percent.
-   */
-  | { readonly type: "copiesMissing"; readonly storageBytes: number }
-  /**
-   * This member needs a snapshot, because the log does not go back far enough, and cannot get it: no member can give one, or
-   * its own disk fails. It waits, and does not take part meanwhile.
-   */
-  | { readonly type: "snapshotMissing"; readonly problem: string }
-  /** A snapshot in this member's directory was damaged or gone. The member writes or fetches another one. */
-  | { readonly type: "snapshotDamaged"; readonly index: number };
+  | { readonly type: "nameTaken"; readonly memberId: MemberId };
 
 /** The options of `etcdEngine`, with every default filled in. */
 export interface CheckedEtcdEngineOptions {
