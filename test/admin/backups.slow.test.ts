@@ -1,4 +1,4 @@
-import { createReadStream, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { createReadStream, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { get } from "node:http";
 import { connect } from "node:net";
 import { gzipSync } from "node:zlib";
@@ -241,6 +241,19 @@ describe("hawser restore", () => {
     await served.server.stop();
     expect(await restore(at("b"), "--data", at("data"))).toEqual(saying(2, "not empty"));
     expect(text(await (await open(await startIn(at("data")))).query(bytes("")))).toBe("precious");
+  });
+
+  test("a refused restore leaves a directory without its data file as it is", async () => {
+    const { at } = await taken();
+    await (await startIn(at("data"))).server.stop();
+    rmSync(at("data/data.mdb"));
+    writeFileSync(at(`data/${"0".repeat(32)}.ahead`), "");
+    const before = readdirSync(at("data"));
+    const refusal = { code: "ERR_STORE_CORRUPT", message: expect.stringContaining("move the directory away") };
+    const restored = restoreBackup(lmdbEngine({ directory: at("data") }), createReadStream(at("b")));
+    await expect(restored).rejects.toMatchObject({ code: refusal.code });
+    expect(readdirSync(at("data"))).toEqual(before);
+    await expect(startIn(at("data"))).rejects.toMatchObject(refusal);
   });
 
   test("servers refuse a restore that has failed, until it is repeated", async () => {

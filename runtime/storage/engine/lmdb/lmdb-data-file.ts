@@ -114,7 +114,7 @@ export class TransactionWatch {
 
 /** Creates the error for a directory whose data file is lost. `sign` is the evidence that it had one. */
 export function lost(directory: string, sign: string): EngineError {
-  const advice = "restore the directory from a backup, or empty it to create a new service";
+  const advice = "move the directory away, and then restore a backup, or start to create a new service";
   return new EngineError(
     "ERR_STORE_CORRUPT",
     `${join(directory, dataFile)} is damaged: it is lost, but ${sign}; ${advice}`,
@@ -123,7 +123,7 @@ export function lost(directory: string, sign: string): EngineError {
 
 /** Creates the error for damage in the file at `path`. */
 export function corrupt(path: string, damage: string, cause?: unknown): EngineError {
-  const message = `${path} is damaged: ${damage}; nothing was changed, restore the directory from a backup`;
+  const message = `${path} is damaged: ${damage}; nothing was changed. Move the directory away, and restore it from a backup`;
   return new EngineError("ERR_STORE_CORRUPT", message, cause === undefined ? undefined : { cause });
 }
 

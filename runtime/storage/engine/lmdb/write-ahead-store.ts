@@ -86,7 +86,9 @@ export class WriteAheadStore implements LogStore {
   async open(listener: StoreListener, isRestore?: boolean): Promise<StoredLog> {
     this.#listener = listener;
     this.#space = new SpaceWatch(listener);
-    const stored = await this.#store.open(isRestore);
+    // A restore is refused beside write-ahead files, so it must not mark their directory. `#list` reports other errors below.
+    const mayMark = isRestore && (await this.#disk.list().catch(() => [])).length === 0;
+    const stored = await this.#store.open(mayMark);
     try {
       // A store is claimed before its first write-ahead file is made.
       if (stored.term === 0 && (await this.#list()).length > 0) {
