@@ -31,7 +31,7 @@ export class EntryApplier {
     const formatBefore = replicated.service.format;
     const convertedBefore = this.#converted?.count;
     const effects = replicated.applyEntry(entry);
-    if (entry.answered !== undefined && isPast && !guard.agrees(entry)) return;
+    if (isPast && !guard.agrees(entry, effects)) return;
     if (this.#converted?.count !== convertedBefore && this.#leadership.isReady)
       this.#held.converted(replicated.appliedIndex);
     heap?.changed();

@@ -1,8 +1,9 @@
 import { hasMachineVersions } from "../replicated/format-features.ts";
 import { migratorOf } from "../replicated/migrator.ts";
-import type { AppliedEntry } from "../replicated/replicated-state.ts";
+import type { AppliedEntry, StateEffect } from "../replicated/replicated-state.ts";
 import { identityIn } from "../replicated/store-identity.ts";
 import { OPERATOR_SESSION } from "../replicated/system-port.ts";
+import type { ServerReport } from "../server/server-events.ts";
 import { RESTORE_CLUSTER, ROLL_BACK_COMMAND, STOP_NEEDS_SNAPSHOT } from "../shared/snapshot-advice.ts";
 import { aheadCodeOf, foreignEntryError } from "./code-ahead.ts";
 import { EngineError } from "./engine-errors.ts";
@@ -29,6 +30,8 @@ export class EntryGuard {
   #snapshotsDeleted: Pending | undefined;
   /** The last entry in which this process has skipped a call. */
   #skippedIndex: number | undefined;
+  /** The bugs that the replay has met in entries without a check. They are reported only if they may explain a divergence. */
+  #bugs: { readonly index: number; readonly event: ServerReport }[] = [];
 
   constructor(member: MemberContext, notes: MemberNotes) {
     this.#member = member;
@@ -59,12 +62,18 @@ export class EntryGuard {
     return error === undefined;
   }
 
-  /** Call this after an entry with `answered`, whose check a kill may have kept out of the log. If it fails, `refuse` follows. */
-  agrees(entry: AppliedEntry): boolean {
+  /**
+   * Call this after each entry of the replay. It compares the last answered entry, whose check a kill may have kept out of the
+   * log. If it fails, `refuse` follows.
+   */
+  agrees(entry: AppliedEntry, effects: readonly StateEffect[]): boolean {
     const { epochs, checks } = this.#member.replicated.service;
-    const { epoch, uncheckedDigest } = entry.answered ?? {};
-    if (epoch !== epochs.at(-1)?.epoch || uncheckedDigest === checks.uncheckedDigest) return true;
-    const error = this.#diverged(checks.unchecked[0]?.index ?? entry.index);
+    const { index, answered } = entry;
+    this.#bugs = this.#bugs.filter((bug) => bug.index > checks.checkedIndex);
+    for (const event of effects) if (event.type === "stateMachineError") this.#bugs.push({ index, event });
+    if (answered === undefined || answered.epoch !== epochs.at(-1)?.epoch) return true;
+    if (answered.uncheckedDigest === checks.uncheckedDigest) return true;
+    const error = this.#diverged(checks.unchecked[0]?.index ?? index, index);
     if (error !== undefined) this.#member.procedures.run(this.#refuse(entry, error));
     return error === undefined;
   }
@@ -79,7 +88,8 @@ export class EntryGuard {
     this.#member.emit({ type: "refuse", error });
   }
 
-  #diverged(index: number): EngineError | undefined {
+  /** The difference is in one of the entries from `index` to `lastIndex`. */
+  #diverged(index: number, lastIndex = index): EngineError | undefined {
     const member = this.#member;
     const { acceptDivergence } = member.options;
     // Once one entry has diverged, later ones may differ too. So the operator's consent covers the rest of this replay.
@@ -93,8 +103,10 @@ export class EntryGuard {
     // A member without peers keeps its snapshots, because nobody could give it a better state.
     if (this.#notes.isCluster && member.memberIds.length !== 1)
       this.#snapshotsDeleted = member.ask({ type: "quarantine", index: index - member.indexBase });
+    const bugs = this.#bugs.filter((bug) => bug.index >= index && bug.index <= lastIndex);
+    for (const { event } of bugs) member.report(event);
     member.report({ type: "diverged", index, ...(handlers.length > 0 && { handlers }) });
-    return divergedError(index, handlers, index === this.#skippedIndex);
+    return divergedError(index, handlers, index === this.#skippedIndex, bugs.length > 0);
   }
 
   /**
@@ -163,12 +175,16 @@ export class EntryGuard {
   }
 }
 
-function divergedError(index: number, handlers: readonly string[], hasSkip: boolean): EngineError {
+function divergedError(index: number, handlers: readonly string[], hasSkip: boolean, hasBug: boolean): EngineError {
   const called = handlers.length === 0 ? "" : ` The entry calls ${handlers.join(", ")}.`;
   const skip = hasSkip ? " If SKIP_CALLS or REFUSE_ENTRIES names it, start without that, because it was answered." : "";
+  const bug = hasBug
+    ? " A handler fails there now, as the event stateMachineError shows. If a library draws random values only at its first use, " +
+      "and they reach no result, call it once before the server starts."
+    : "";
   return new EngineError(
     "ERR_DIVERGED",
-    `the state machine diverges at entry ${index}: clients got other outcomes.${called}${skip} Likely causes: the code has changed ` +
+    `the state machine diverges at entry ${index}: clients got other outcomes.${called}${skip}${bug} Likely causes: the code has changed ` +
       "without a new version, or it uses a clock, randomness, a variable of a module, the machine's settings or time " +
       "zone, or another version of Node. In a cluster with a leader, start this member again, and it gets the leader's " +
       "state. Otherwise, if the code has changed, start the code that answered, and stop it cleanly. Do the same with the " +

@@ -65,7 +65,7 @@ export const releaseMutations: readonly Mutation[] = [
     name: "divergence-only-reported",
     doc: "a member goes on after a difference",
     file: guard,
-    original: "return divergedError(index, handlers, index === this.#skippedIndex);",
+    original: "return divergedError(index, handlers, index === this.#skippedIndex, bugs.length > 0);",
     mutated: "return undefined;",
   },
   {
