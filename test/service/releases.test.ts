@@ -138,6 +138,7 @@ describe("in a replay", () => {
     const refusal = { code: "ERR_DIVERGED", message: expect.stringContaining("diverges at entry 3") };
     for (let attempt = 0; attempt < 2; attempt++) await expect(startCopy("kept", 1)).rejects.toMatchObject(refusal);
     expect(await buy(await startCopy("kept", 0))).toBe("0 A7,A8");
+    expect(reported("entriesUnchecked")).toEqual([]);
     expect(await buy(await startCopy("accepted", 1, { acceptDivergence: 3 }))).toBe("49 A7");
   });
 

@@ -24,6 +24,8 @@ export class EntryGuard {
   hasAccepted = false;
   /** The first entry whose outcome differs here from the outcome on the leader that answered the entry. */
   divergedIndex: number | undefined;
+  /** The last answered entry, if the replay has been compared up to it. The log's checks may end earlier. */
+  comparedIndex = 0;
   readonly #member: MemberContext;
   readonly #notes: MemberNotes;
   /** Settles when the engine has deleted the snapshots with the diverged state. */
@@ -72,6 +74,7 @@ export class EntryGuard {
     this.#bugs = this.#bugs.filter((bug) => bug.index > checks.checkedIndex);
     for (const event of effects) if (event.type === "stateMachineError") this.#bugs.push({ index, event });
     if (answered === undefined || answered.epoch !== epochs.at(-1)?.epoch) return true;
+    this.comparedIndex = index;
     if (answered.uncheckedDigest === checks.uncheckedDigest) return true;
     const error = this.#diverged(checks.unchecked[0]?.index ?? index, index);
     if (error !== undefined) this.#member.procedures.run(this.#refuse(entry, error));
