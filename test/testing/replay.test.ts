@@ -8,6 +8,7 @@ import { lmdbEngine } from "hawser/server/lmdb";
 import { replay } from "hawser/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { newDirectory } from "../support/directories.ts";
+import { useLimits } from "../support/use-limits.ts";
 import { codec, shop } from "./shop.ts";
 
 const seat = (name: string) => ({ type: "Seat", seat: name }) as const;
@@ -73,6 +74,22 @@ test("it names the entry at which new code diverges", async () => {
     code: "ERR_DIVERGED",
     message: expect.stringContaining(`diverges at entry ${held.index}`),
   });
+});
+
+test("it compares the last answer too, which the log has no check for", async () => {
+  useLimits({ lastCheckAfterMs: 3_600_000 });
+  const directory = newDirectory();
+  const { client } = await serve(directory);
+  await client.submit({ type: "Hold", seat: "A1" });
+  const refusing = (): StateMachine => ({
+    ...shop(),
+    apply() {
+      throw new Error("sold out");
+    },
+  });
+  await expect(replay(refusing, { directory })).rejects.toMatchObject({ code: "ERR_DIVERGED" });
+  const { replayed } = await replay(shop, { directory });
+  expect(replayed.comparedEntries).toBe(replayed.entries);
 });
 
 test("code without the store's version cannot run its entries, but upgrades its backup", async () => {

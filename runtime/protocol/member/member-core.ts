@@ -162,6 +162,11 @@ export class MemberCore {
     return this.#parts.guard.divergedIndex;
   }
 
+  /** The last entry whose outcome has been compared with what clients were told. */
+  get comparedIndex(): number {
+    return Math.max(this.#parts.member.replicated.service.checks.checkedIndex, this.#parts.guard.comparedIndex);
+  }
+
   /** The time that an entry would get now. */
   get serviceUnixMs(): number {
     return this.#parts.time.read();

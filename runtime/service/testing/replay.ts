@@ -1,6 +1,8 @@
 import { createReadStream } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import type { BytesCodec, ClientCodec } from "../../client/codec.ts";
 import { type BackupBytes, readBackup } from "../../operations/backup/backup-file.ts";
+import type { Answered } from "../../protocol/member/skip-plan.ts";
 import { encodeChunk } from "../../protocol/replicated/entry-format.ts";
 import { hasServiceState } from "../../protocol/replicated/format-features.ts";
 import type { AppliedEntry } from "../../protocol/replicated/replicated-state.ts";
@@ -10,6 +12,7 @@ import { restoreSnapshot } from "../../server/snapshots/snapshot.ts";
 import { checkKeys, text } from "../../shared/shell/check-options.ts";
 import { EngineError } from "../../storage/engine/consensus.ts";
 import { openDirectorySource, readLog } from "../../storage/engine/inspection/index.ts";
+import { LastAnswered } from "../../storage/engine/last-answered.ts";
 import { TestLog } from "./test-log.ts";
 import {
   firstMember,
@@ -107,6 +110,8 @@ async function loadBackup(member: TestMember, backup: string | BackupBytes): Pro
 async function loadDirectory(log: TestLog, directory: string): Promise<Replayed> {
   const { member } = log;
   const { replicated } = member;
+  // It is read before the log, so that the log has its entry.
+  const answered = lastAnswerIn(directory);
   const source = await openDirectorySource(directory);
   try {
     const { snapshot } = source;
@@ -119,14 +124,21 @@ async function loadDirectory(log: TestLog, directory: string): Promise<Replayed>
         const problem = `the server has replaced entry ${item.from} by a snapshot during the replay`;
         throw new EngineError("ERR_STORE_FAILED", `${problem}: try again, or replay a copy`);
       }
-      load(log, item.entry, directory);
+      load(log, item.entry.index === answered?.index ? { ...item.entry, answered } : item.entry, directory);
       if (!hasServiceState(replicated.service.format)) uncomparedIndex = item.entry.index;
     }
-    const comparedEntries = Math.max(0, replicated.service.checks.checkedIndex - uncomparedIndex);
+    const comparedEntries = Math.max(0, log.core.comparedIndex - uncomparedIndex);
     return { snapshotIndex, entries: replicated.appliedIndex - snapshotIndex, comparedEntries };
   } finally {
     await source.close();
   }
+}
+
+/** A running server overwrites the note in place, so one read alone could have parts of two notes. */
+function lastAnswerIn(directory: string): Answered | undefined {
+  const file = new LastAnswered(directory);
+  const answered = file.read();
+  return isDeepStrictEqual(answered, file.read()) ? answered : undefined;
 }
 
 /** The advice in a server's errors is for its operator, so these errors get advice for a developer. */
