@@ -1,3 +1,4 @@
+import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { Agent, createServer, get } from "node:http";
 import { connect as connectHttp2 } from "node:http2";
@@ -47,4 +48,22 @@ test.each<[string, string, (peer: Peer) => NodeJS.EventEmitter]>([
 
   await ask();
   expect(seen).toEqual(["connection", "request", "request"]);
+});
+
+test("a handler sends no datagram, and other code still can by the same socket", async () => {
+  await using receiver = createSocket("udp4").bind(0, "127.0.0.1");
+  await once(receiver, "listening");
+  const first = once(receiver, "message");
+  await using socket = createSocket("udp4").bind(0, "127.0.0.1");
+  const { port } = receiver.address();
+
+  const failure = Promise.withResolvers<Error | null>();
+  const action = () => socket.send("handler", port, "127.0.0.1", failure.resolve);
+  const host = await onServer(Object.assign(new Probe(1), { path: "commands.Run", action }));
+  expect(await host.submit({ type: "Run" })).toMatchObject({ type: "RunResult" });
+  const problem = expect.stringContaining("commands.Run uses UDP, which sends nothing");
+  expect(await failure.promise).toMatchObject({ message: problem });
+
+  socket.send("other", port, "127.0.0.1");
+  expect(String((await first)[0])).toBe("other");
 });

@@ -2,7 +2,7 @@
  * Wrappers that keep a handler, and all that it starts, off the network. They ask the origin of the running code, because that
  * outlasts a handler's call. Each fails the way in which its callers expect a network to fail.
  *
- * A write to an open socket cannot be refused: its connection may be shared, and the calls of others would fail with it.
+ * A write to an open stream cannot be refused: its connection may be shared, and the calls of others would fail with it.
  */
 import type { ClientRequest } from "node:http";
 import type { Socket } from "node:net";
@@ -38,6 +38,16 @@ export function refusingConnect(real: AnyFunction): AnyFunction {
     const socket = Object.assign(this as Socket, { connecting: true });
     void pause().then(() => socket.destroy(refusal));
     return socket;
+  };
+}
+
+/** For `send` of `dgram.Socket`. Its callers, such as StatsD and syslog clients, expect errors only in the callback. */
+export function refusingSend(real: AnyFunction): AnyFunction {
+  return function wrapper(...args) {
+    const refusal = currentOrigin()?.refuseNetwork?.("uses UDP", wrapper);
+    if (refusal === undefined) return real.apply(this, args);
+    const callback = args.findLast((arg) => typeof arg === "function");
+    return void pause().then(() => callback?.(refusal));
   };
 }
 

@@ -8,9 +8,10 @@
  * module. The generated code of a service also replaces `Date`, and sets the traps for the network.
  */
 import nodeCrypto from "node:crypto";
+import { Socket as UdpSocket } from "node:dgram";
 import { syncBuiltinESMExports } from "node:module";
 import { Socket } from "node:net";
-import { refusingConnect, refusingFetch, refusingRequest } from "./network-traps.ts";
+import { refusingConnect, refusingFetch, refusingRequest, refusingSend } from "./network-traps.ts";
 import { type AnyFunction, observedTime, platformState, unobserved, type Wrapper } from "./platform.ts";
 import { replaceProperty } from "./replace-property.ts";
 
@@ -204,6 +205,7 @@ const networkTraps = [
   // An import of `node:http` would read all its exports, and so load Node's WebSocket client with megabytes of heap.
   new Trap(() => process.getBuiltinModule("node:http").Agent.prototype, "addRequest", refusingRequest),
   new Trap(() => Socket.prototype, "connect", refusingConnect),
+  new Trap(() => UdpSocket.prototype, "send", refusingSend),
 ];
 const functionTraps = newFunctionTraps();
 
