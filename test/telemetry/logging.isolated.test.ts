@@ -65,7 +65,7 @@ describe("a server's log", () => {
         "a handler has thrown; the event is stored and will be retried, and hawser timers --failed shows it",
       ),
       "the state machine has a bug",
-      "the last attempt at a job has failed; the job is stored, and hawser jobs --failed shows it",
+      "the last attempt at a job has failed; unless its type has the handler failed, the job is stored, and hawser jobs --failed shows it",
       1_491,
     ]);
   });

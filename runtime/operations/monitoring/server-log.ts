@@ -194,7 +194,7 @@ const serverLines: Lines<ServerReport> = {
     level: ({ isLast }) => (isLast ? "error" : "warn"),
     message: ({ isKept }) =>
       isKept
-        ? "the last attempt at a job has failed; the job is stored, and hawser jobs --failed shows it"
+        ? "the last attempt at a job has failed; unless its type has the handler failed, the job is stored, and hawser jobs --failed shows it"
         : "an attempt at a job has failed",
     fields: ({ workId, capability, attempt, isLast, problem }) => {
       return { workId, capability, attempt, isLast, problem: loggedText(problem) };
