@@ -25,6 +25,7 @@ export const guarantees: Readonly<Record<string, Evidence>> = {
   "These hold when": notAGuarantee,
   "Old peers get less": notAGuarantee,
   "The threat model": notAGuarantee,
+  "The known bugs": notAGuarantee,
 
   "An answered command is committed": { nemesis: [kept], simulator: ["answered means committed"] },
   "A command is applied at most once": {
