@@ -3,7 +3,9 @@ package calls
 import (
 	"context"
 	"errors"
+	"fmt"
 	"iter"
+	"net"
 	"runtime"
 	"strings"
 	"testing"
@@ -107,6 +109,10 @@ func TestFailingHandlersCostOnlyTheirCalls(t *testing.T) {
 			runtime.Goexit()
 		case "error":
 			return errors.New("on purpose")
+		case "nil pointer":
+			return (*net.OpError)(nil)
+		case "wrapped nil pointer":
+			return fmt.Errorf("wrapped: %w", error((*net.OpError)(nil)))
 		}
 		return nil
 	}}
@@ -117,7 +123,7 @@ func TestFailingHandlersCostOnlyTheirCalls(t *testing.T) {
 		expectFailure(t, err, mixed.CallHandlerFailed, mixed.CallUnknown)
 		expectEqual(t, receive(t, reported), mixed.CallPeerHandler)
 	}
-	for _, name := range []string{"panic", "exit", "error"} {
+	for _, name := range []string{"panic", "exit", "error", "nil pointer", "wrapped nil pointer"} {
 		expectHandlerFailure(errorOf(client.Size(t.Context(), &mixed.Size{Name: name})))
 		var last error
 		for _, last = range client.Get(t.Context(), &mixed.Get{Name: name}) {

@@ -144,7 +144,10 @@ func callGuarded(run func() error, done func(error)) {
 	err := callErrExited
 	defer func() { done(err) }()
 	defer callRecover(&err)
-	err = run()
+	if err = run(); err != nil {
+		// An error that holds a nil pointer panics when it is read. Later, that would end the process.
+		_, _ = err.Error(), errors.Is(err, callErrExited)
+	}
 }
 
 var callErrExited = errors.New("its goroutine has exited")
