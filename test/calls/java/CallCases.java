@@ -154,6 +154,9 @@ final class CallCases {
     Checks.thrown(ArithmeticException.class, () -> client.put("a", () -> {
       throw new ArithmeticException();
     }));
+    // Code that catches an interrupt usually sets it again.
+    Stream<Chunk> interrupted = Stream.generate(() -> part).peek(_ -> Thread.currentThread().interrupt());
+    Checks.thrown(IllegalStateException.class, () -> client.put("a", interrupted::iterator));
     // The answers of an endless copy would fill the memory, or the two directions would block each other.
     try (var copies = client.copy(Stream.generate(() -> part)::iterator).stream()) {
       Checks.equal(copies.limit(20_000).count(), 20_000L);

@@ -42,9 +42,10 @@ final class CallUpload {
   private void sendAll() {
     try {
       for (Object request : source) {
-        if (!core.monitor.get(() -> core.sendMore(call, request)) || !awaitCapacity()) {
+        if (!core.monitor.get(() -> core.sendMore(call, request))) {
           return;
         }
+        awaitCapacity();
       }
       throw new IllegalArgumentException(
           "the requests of " + call.flow.method + "() have ended without the message that ends them");
@@ -53,11 +54,13 @@ final class CallUpload {
     }
   }
 
-  /** Returns false if the call is over. */
-  private boolean awaitCapacity() throws InterruptedException {
+  /** An interrupt can also come from the program's iterator, so it must fail a call that is not over. */
+  private void awaitCapacity() throws InterruptedException {
     for (CountDownLatch full = core.whenWritable(); full != null; full = core.whenWritable()) {
       full.await();
     }
-    return !Thread.currentThread().isInterrupted();
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
   }
 }
