@@ -54,6 +54,16 @@ test("lateAnswerMs frees the id of an answer that never comes", () => {
   expect(events).toEqual(["write", "write"]);
 });
 
+test("a waiting call whose time has passed is not sent, although its timer is late", () => {
+  const { core, events, start } = loneClient(Number.POSITIVE_INFINITY);
+  start("Peek", 100);
+  start("Peek", 10);
+  core.receive({ message: { type: "Peeked", key: "k" } as TypedMessage, version: 2 }, 10, 50);
+  core.sendWaiting(50);
+  core.deadline(50);
+  expect(events).toEqual(["write"]);
+});
+
 test.each([
   ["nobody takes, and that have held up another call,", false, true, ["pause", "Take fails", "List fails", "resume"]],
   ["nobody takes, and that hold up nothing,", false, false, ["pause"]],

@@ -315,18 +315,20 @@ export class ClientCore {
       this.#setUp = "running";
       this.#effects.setUp?.(this.#connection);
     }
-    const next = this.#nextReady();
+    const next = this.#nextReady(now);
     if (next !== undefined) this.#send(next, now);
     return next !== undefined;
   }
 
-  #nextReady(): ReadyCall | undefined {
+  #nextReady(now: number): ReadyCall | undefined {
     const inSetUp = this.#effects.setUp && this.#waitingInSetUp.oldestReady(this.#ids);
     const next = inSetUp ?? (this.isSetUp ? this.#waiting.oldestReady(this.#ids) : undefined);
-    const needsSlot = next?.progress.call.flow !== undefined;
+    if (next?.progress.call.flow === undefined) return next;
+    // The timer is late. It fails this call as not applied, and then sends the others.
+    if (next.progress.dueAt <= now) return undefined;
     // A request must not take a message for its answer that had arrived before it left.
     const hasArrivals = this.#isDelivering || this.#inbox.size > 0;
-    return needsSlot && (this.#isFull() || hasArrivals) ? undefined : next;
+    return this.#isFull() || hasArrivals ? undefined : next;
   }
 
   #isFull(): boolean {

@@ -194,6 +194,23 @@ class WithAsyncio(Served):
             self.assertEqual(await answer, piece)
             other.close()
 
+    async def test_a_call_whose_time_passed_while_the_loop_was_blocked_is_not_sent(self):
+        loop = asyncio.get_running_loop()
+        real, skipped = loop.time, 0
+        self.enterContext(mock.patch.object(loop, "time", lambda: real() + skipped))
+        own, other = (self.enterContext(end) for end in socket.socketpair())
+        other.setblocking(False)
+        async with RequestClient(own) as client:
+            answer = asyncio.ensure_future(client.size(name="1"))
+            await asyncio.sleep(0)
+            [(hello, _)] = mixed.request_message_decoder().feed(await loop.sock_recv(other, 1000))
+            other.sendall(mixed.encode_response_message(mixed.Versions(hello.id, 1, 2), 2))
+            skipped = 3600
+            with self.assertRaises(CallError) as caught:
+                await answer
+            self.assertEqual((caught.exception.code, caught.exception.outcome), ("ERR_TIMEOUT", "not-applied"))
+            other.close()
+
     async def test_a_shared_answer_stays_as_it_is(self):
         async with RequestClient(self.address) as client:
             self.assertEqual(await client.erase(name="1"), mixed.Sized(1, 7))

@@ -190,6 +190,9 @@ class ClientCore:
             call = self._waiting.oldest_ready(self._ids, self.is_set_up)
             if call is None or not self._has_capacity(call):
                 break
+            if call.flow is not None and call.due_at <= self.loop.time():
+                # The alarm is late. It fails this call as not applied, and then sends the others.
+                break
             self._send(call)
 
     def ended(self) -> None:
