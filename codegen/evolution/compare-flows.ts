@@ -63,7 +63,7 @@ export function checkNewRequests(
  * C014: a handler that sets a field which its caller's version lacks fails after it has run, unless the field is
  * `ignorable`. But without some fields, such as a price's currency, the answer would be wrong. So the author must choose.
  */
-export function checkNewAnswerFields(
+export function checkAnswerFields(
   baseline: Baseline,
   document: SchemaDocument,
   number: number,
@@ -71,18 +71,20 @@ export function checkNewAnswerFields(
 ): void {
   if (isService(document)) return;
   const reported = new Set<string>();
+  const newClient = new OldClient(document, number);
   for (const [older, { status }] of baseline.versions) {
     if (status === "draft" || document.versions[older]?.status !== "frozen") continue;
     const client = new OldClient(document, older);
     for (const [name, flow] of Object.entries(document.flows ?? {})) {
       for (const change of client.answerChanges(flow)) {
         const { kind, version, isIgnorable, pointer } = change;
-        if (kind !== "added" || version !== number || isIgnorable !== undefined || reported.has(pointer)) continue;
+        const isLacked = kind === "added" || (kind === "removed" && newClient.canCall(flow));
+        if (!isLacked || version !== number || isIgnorable !== undefined || reported.has(pointer)) continue;
         reported.add(pointer);
         const place = { label: `field ${subjectOf(change)}`, pointer };
-        const problem = `is new, and a value in it fails the call ${name} of version ${older} after its handler has run`;
-        const hint =
-          "add ignorable: true if older clients can do without it; otherwise add ignorable: false, and let handlers check the version";
+        const [state, lacking, clients] = kind === "added" ? ["new", older, "older"] : ["removed", number, "newer"];
+        const problem = `is ${state}, and a value in it fails the call ${name} of version ${lacking} after its handler has run`;
+        const hint = `add ignorable: true if ${clients} clients can do without it; otherwise add ignorable: false, and let handlers check the version`;
         findings.report("C014", "refused", place, problem, hint);
       }
     }

@@ -4,7 +4,7 @@ import { documentIn } from "../schema/earlier-forms.ts";
 import { child, type SchemaSource } from "../schema/schema-source.ts";
 import { pointerInTables } from "../schema/table-rows.ts";
 import type { Baseline, BaselineVersion } from "./baseline.ts";
-import { checkNewAnswerFields, checkNewRequests } from "./compare-flows.ts";
+import { checkAnswerFields, checkNewRequests } from "./compare-flows.ts";
 import { compareIdleFields } from "./compare-idle-fields.ts";
 import { compareUse } from "./compare-types.ts";
 import { compareVersions } from "./compare-versions.ts";
@@ -90,7 +90,7 @@ function compareVersion(baseline: Baseline, current: SchemaState, number: number
   const undecided = new Findings(number, false);
   // An older schema does not show whether a frozen version is locked already, and so past this question.
   if (status === "draft" || baseline.document === undefined)
-    checkNewAnswerFields(baseline, current.document, number, undecided);
+    checkAnswerFields(baseline, current.document, number, undecided);
   if (baseline.document === undefined) return undecided.list;
   const before = known?.projection ?? predecessor(baseline, current.document, number);
   if (before === undefined) return undecided.list;

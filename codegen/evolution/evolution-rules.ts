@@ -79,8 +79,8 @@ export const evolutionRules: Readonly<Record<EvolutionRuleId, EvolutionRule>> = 
     allowedBy: "--allow",
   },
   C014: {
-    topic: "new field",
-    summary: "A new field in the answer of a frozen flow has `ignorable: true` or `false`.",
+    topic: "field of an answer",
+    summary: "A new or removed field in the answer of a frozen flow has `ignorable: true` or `false`.",
     verdict: "refuses",
   },
   C020: {

@@ -57,14 +57,19 @@ export class OldClient {
     );
   }
 
+  canCall({ ask }: FlowDefinition): boolean {
+    const families = askFamilies(ask, familiesIn(this.#document));
+    return families.some((family) => this.#has(this.#document.messages[family]?.[ask]));
+  }
+
   /** The changes in the answers of a flow of typed calls. There are none if the client's version lacks the flow. */
-  answerChanges({ ask, answer, refusal = [] }: FlowDefinition): readonly Change[] {
+  answerChanges(flow: FlowDefinition): readonly Change[] {
+    if (!this.canCall(flow)) return [];
+    const { ask, answer, refusal = [] } = flow;
     const familiesOf = familiesIn(this.#document);
-    const isKnown = (name: string) => (family: string) => this.#has(this.#document.messages[family]?.[name]);
-    if (!askFamilies(ask, familiesOf).some(isKnown(ask))) return [];
     return [...answer, ...refusal].flatMap((name) =>
       answerFamilies(name, ask, familiesOf)
-        .filter(isKnown(name))
+        .filter((family) => this.#has(this.#document.messages[family]?.[name]))
         .flatMap((family) => this.#inMessages(family, [name])),
     );
   }

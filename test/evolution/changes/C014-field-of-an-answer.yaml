@@ -1,26 +1,36 @@
-# C014-field-of-an-answer.yaml:65:7 C014 new field: version 2: field Price.tax is new, and a value in it fails the call order of version 1 after its handler has run
+# C014-field-of-an-answer.yaml:77:7 C014 field of an answer: version 2: field Price.discount is removed, and a value in it fails the call order of version 2 after its handler has run
 #    |
-# 65 |       tax: { type: N, since: 2, default: 0 }
+# 77 |       discount: { type: N?, removed: 2 }
+#    |       ^^^^^^^^ add ignorable: true if newer clients can do without it; otherwise add ignorable: false, and let handlers check the version
+#
+# C014-field-of-an-answer.yaml:78:7 note C020 deleted: version 2: Price.fee is no longer in this version
+#    |
+# 78 |       fee: { type: N?, removed: 2, ignorable: true }
+#    |       ^^^
+#
+# C014-field-of-an-answer.yaml:79:7 C014 field of an answer: version 2: field Price.tax is new, and a value in it fails the call order of version 1 after its handler has run
+#    |
+# 79 |       tax: { type: N, since: 2, default: 0 }
 #    |       ^^^ add ignorable: true if older clients can do without it; otherwise add ignorable: false, and let handlers check the version
 #
-# C014-field-of-an-answer.yaml:66:7 note C011 new field: version 2: field Price.currency is new, and absent in older versions
+# C014-field-of-an-answer.yaml:80:7 note C011 new field: version 2: field Price.currency is new, and absent in older versions
 #    |
-# 66 |       currency: { type: N?, since: 2, ignorable: false }
+# 80 |       currency: { type: N?, since: 2, ignorable: false }
 #    |       ^^^^^^^^
 #
-# C014-field-of-an-answer.yaml:74:9 note C011 new field: version 2: field client.Order.count is new, and absent in older versions
+# C014-field-of-an-answer.yaml:88:9 note C011 new field: version 2: field client.Order.count is new, and absent in older versions
 #    |
-# 74 |         count: { type: N?, since: 2 }
+# 88 |         count: { type: N?, since: 2 }
 #    |         ^^^^^
 #
-# C014-field-of-an-answer.yaml:82:9 C014 new field: version 2: field Taken.days is new, and a value in it fails the call order of version 1 after its handler has run
+# C014-field-of-an-answer.yaml:96:9 C014 field of an answer: version 2: field Taken.days is new, and a value in it fails the call order of version 1 after its handler has run
 #    |
-# 82 |         days: { type: N?, since: 2 }
+# 96 |         days: { type: N?, since: 2 }
 #    |         ^^^^ add ignorable: true if older clients can do without it; otherwise add ignorable: false, and let handlers check the version
 #
-# C014-field-of-an-answer.yaml:83:9 note C011 new field: version 2: field server.Taken.stock is new, and absent in older versions
+# C014-field-of-an-answer.yaml:97:9 note C011 new field: version 2: field server.Taken.stock is new, and absent in older versions
 #    |
-# 83 |         stock: { type: N?, since: 2, ignorable: true }
+# 97 |         stock: { type: N?, since: 2, ignorable: true }
 #    |         ^^^^^
 protocol: shop
 doc: A shop.
@@ -33,6 +43,8 @@ types:
     doc: What an item costs.
     struct:
       cents: N
+      discount: N?
+      fee: N?
 messages:
   client:
     Order:
@@ -62,6 +74,8 @@ types:
     doc: What an item costs.
     struct:
       cents: N
+      discount: { type: N?, removed: 2 }
+      fee: { type: N?, removed: 2, ignorable: true }
       tax: { type: N, since: 2, default: 0 }
       currency: { type: N?, since: 2, ignorable: false }
 messages:
