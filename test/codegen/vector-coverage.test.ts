@@ -173,3 +173,11 @@ describe("a number has a vector with needless bytes", () => {
     expect(Object.values(vectors)).toEqual(["01818080800001", "01058180808000", "0106818080808000"]);
   });
 });
+
+test.each([
+  ["utf-8", "abcd", ["e09fbf64", "f08fbfbf", "c3c36364", "eda08064", "edbfbf64", "f4908080"]],
+  ["utf-16le", "ab", ["dcdc6200", "d8d8d8d8", "dcdcdcdc"]],
+])("a text in %s has a vector for each check of its decoder", (encoding, example, texts) => {
+  const vectors = vectorsOf("", `{ type: string<u8>, encoding: ${encoding}, example: ${example} }`);
+  expect(Object.values(vectors)).toEqual(expect.arrayContaining(texts.map((hex) => `0104${hex}`)));
+});

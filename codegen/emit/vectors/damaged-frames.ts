@@ -143,7 +143,12 @@ function overwritten(frame: WrittenFrame, part: WrittenPart, version: VersionMod
     }
     case "content":
       return texts(part, version).map(({ name, bytes, note }) => {
-        return damage(name, name === "encoding" ? name : "utf8", withBytes(frame.bytes, part.bit, bytes), note);
+        return damage(
+          name,
+          name.startsWith("utf8") ? "utf8" : "encoding",
+          withBytes(frame.bytes, part.bit, bytes),
+          note,
+        );
       });
     case "constant":
     case "check": {
@@ -260,7 +265,11 @@ function texts(
   return [
     { name: "utf8", bytes: [0xff], note: "No character begins with ff." },
     { name: "utf8-overlong", bytes: [0xc0, 0x80], note: "A zero in two bytes." },
+    { name: "utf8-overlong-3", bytes: [0xe0, 0x9f, 0xbf], note: "U+07FF in three bytes." },
+    { name: "utf8-overlong-4", bytes: [0xf0, 0x8f, 0xbf, 0xbf], note: "U+FFFF in four bytes." },
+    { name: "utf8-continuation", bytes: [0xc3, 0xc3], note: "A first byte in the place of a second one." },
     { name: "utf8-surrogate", bytes: [0xed, 0xa0, 0x80], note: "Half of a surrogate pair." },
+    { name: "utf8-low-surrogate", bytes: [0xed, 0xbf, 0xbf], note: "The second half of a surrogate pair." },
     { name: "utf8-above", bytes: [0xf4, 0x90, 0x80, 0x80], note: "Beyond U+10FFFF." },
   ].filter(({ bytes }) => bytes.length * 8 <= part.bitCount);
 }
@@ -268,7 +277,13 @@ function texts(
 /** Bytes that are invalid in an encoding, if there are any. */
 function noCharacters(encoding: string): ReturnType<typeof texts> {
   const index = charactersOf(encoding)?.indexOf(0xfffd) ?? -1;
-  if (isUtf16(encoding)) return [{ name: "encoding", bytes: [0xdc, 0xdc], note: "Half of a surrogate pair." }];
+  if (isUtf16(encoding)) {
+    return [
+      { name: "encoding", bytes: [0xdc, 0xdc], note: "Half of a surrogate pair." },
+      { name: "encoding-high-high", bytes: [0xd8, 0xd8, 0xd8, 0xd8], note: "Two first halves of surrogate pairs." },
+      { name: "encoding-low-low", bytes: [0xdc, 0xdc, 0xdc, 0xdc], note: "Two second halves of surrogate pairs." },
+    ];
+  }
   return index === -1 ? [] : [{ name: "encoding", bytes: [0x80 + index], note: `No character of ${encoding}.` }];
 }
 
