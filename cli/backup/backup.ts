@@ -12,7 +12,7 @@ export const backupCommand: Command = discreet({
   summary: "copy the state of a running service into a file",
   usage: `Takes a backup from the leader of a running service, with every answered command, its sessions and its jobs.
 Give the admin endpoints of all members. FILE appears, or is replaced, only when the backup is complete, verified and
-on disk. Only its owner can read it. A backup of another store is not replaced; a restored store counts as the same.
+on disk. Only its owner can read it. It replaces only a backup of the same store, which a restored store is too.
 
 Usage:
   hawser backup URL... --out FILE [--final]

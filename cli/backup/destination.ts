@@ -40,20 +40,17 @@ export async function assertReplaces(out: string, { identity: own }: BackupInfo)
 }
 
 /**
- * The store that a backup file belongs to; `undefined` if the file is missing, is not a backup, or names no store. Only
+ * The store that a backup file belongs to; `undefined` if the file is missing or empty, or names no store. Only
  * its beginning is read.
  */
 async function identityInFile(path: string): Promise<BackupInfo["identity"]> {
+  if (!statSync(path, { throwIfNoEntry: false })?.size) return undefined;
   const { readBackup } = await import("../../runtime/operations/backup/backup-file.ts");
   try {
     for await (const { info } of readBackup(createReadStream(path))) return info.identity;
   } catch (cause) {
-    const { code } = cause as NodeJS.ErrnoException;
-    // Nothing can be restored from a damaged file, but another user or a newer hawser may read this one.
-    if (code !== "ENOENT" && code !== "ERR_BACKUP_DAMAGED") {
-      const problem = `${path} may be a backup of another store, and cannot be read (${messageOf(cause)})`;
-      throw new CommandError(`${problem}. Name another file, or remove it`, { cause });
-    }
+    const problem = `${path} may be a backup of another store, or other data (${messageOf(cause)})`;
+    throw new CommandError(`${problem}. Name another file, or remove it`, { cause });
   }
   return undefined;
 }

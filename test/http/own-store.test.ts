@@ -96,10 +96,13 @@ test("a backup does not replace that of a newer hawser, whose store is unknown",
   expect(readFileSync(at("b"))).toEqual(newer);
 });
 
-test("a backup replaces that of its own service or a file without a name, and never that of another service", async () => {
+test("a backup replaces that of its own service or an empty file, and no other file", async () => {
   const { at, backup } = operator();
   const [warehouse, bank] = [await start(at("one"), "warehouse"), await start(at("two"), "bank")];
   writeFileSync(at("b"), "no backup");
+  expect(await backup(warehouse.admin.address, "--out", at("b"))).toEqual(saying(2, "or other data"));
+  expect(readFileSync(at("b"), "utf8")).toBe("no backup");
+  writeFileSync(at("b"), "");
   for (const _ of [1, 2]) expect((await backup(warehouse.admin.address, "--out", at("b"))).code).toBe(0);
   const before = readFileSync(at("b"));
   for (const flags of [[], ["--final"]]) {
