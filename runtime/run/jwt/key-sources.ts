@@ -1,5 +1,7 @@
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
+import { keyFileText } from "../../security/keys/key-file-text.ts";
 import type { Logger } from "../../shared/telemetry/logging.ts";
+import type { Skip } from "../invalid-entries.ts";
 import { limits } from "../limits.ts";
 import { fetchKeys } from "./fetch-keys.ts";
 import { parseSigningKeys, type SigningKey } from "./signing-keys.ts";
@@ -19,11 +21,10 @@ export interface KeySource {
 export class FileKeys implements KeySource {
   keys: readonly SigningKey[] = [];
 
-  /** Throws `InvalidArgumentError`, and then changes nothing. */
-  read(bytes: Uint8Array, what: string): void {
-    const keys = parseSigningKeys(bytes, what);
-    if (keys.length === 0) throw new InvalidArgumentError(`${what} ${NO_KEY}`);
-    this.keys = keys;
+  /** A file without keys counts too, because its last key may have leaked. Throws `InvalidArgumentError`. */
+  read(bytes: Uint8Array, what: string, skip: Skip): void {
+    this.keys = keyFileText(bytes, what).trim() === "" ? [] : parseSigningKeys(bytes, what, skip);
+    if (this.keys.length === 0) skip(new InvalidArgumentError(`${what} ${NO_KEY}`));
   }
 }
 

@@ -1,6 +1,7 @@
 import { createPublicKey, createSecretKey, type KeyObject, type webcrypto } from "node:crypto";
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
 import { keyFileText } from "../../security/keys/key-file-text.ts";
+import { refuse, type Skip } from "../invalid-entries.ts";
 
 /** A key that checks the signatures of JWTs. */
 export interface SigningKey {
@@ -20,11 +21,12 @@ export interface SigningKey {
  * 7517, section 5 asks. `what` names the source. Throws `InvalidArgumentError`, whose message quotes nothing from the
  * text.
  */
-export function parseSigningKeys(bytes: Uint8Array, what: string): readonly SigningKey[] {
+export function parseSigningKeys(bytes: Uint8Array, what: string, skip: Skip = refuse): readonly SigningKey[] {
   const text = keyFileText(bytes, what).trim();
-  const jwks = text.startsWith("{") ? jwksOfJson(text, what) : jwksOfPem(text, what);
-  if (jwks.some(({ d, k }) => d !== undefined || k !== undefined)) throw secretIn(what);
-  return jwks.flatMap((jwk) => signingKeyOf(jwk) ?? []);
+  const jwks = text.startsWith("{") ? jwksOfJson(text, what) : jwksOfPem(text, what, skip);
+  const publicJwks = jwks.filter(({ d, k }) => d === undefined && k === undefined);
+  if (publicJwks.length < jwks.length) skip(secretIn(what));
+  return publicJwks.flatMap((jwk) => signingKeyOf(jwk) ?? []);
 }
 
 export function secretKey(secret: string): SigningKey {
@@ -45,15 +47,17 @@ function jwksOfJson(text: string, what: string): readonly Jwk[] {
   throw new InvalidArgumentError(`${what} is not a JWKS${advice}`);
 }
 
-function jwksOfPem(text: string, what: string): readonly Jwk[] {
-  if (text.includes("PRIVATE KEY-----")) throw secretIn(what);
+function jwksOfPem(text: string, what: string, skip: Skip): readonly Jwk[] {
+  if (text.includes("PRIVATE KEY-----")) skip(secretIn(what));
   const blocks = text.split(/(?=-----BEGIN )/).filter((block) => block.startsWith("-----BEGIN "));
   if (blocks.length === 0) throw new InvalidArgumentError(`${what} has neither a JWKS nor a public key in PEM`);
-  return blocks.map((block, index) => {
+  return blocks.flatMap((block, index) => {
+    if (block.includes("PRIVATE KEY-----")) return [];
     try {
       return createPublicKey(block).export({ format: "jwk" });
     } catch {
-      throw new InvalidArgumentError(`PEM block ${index + 1} of ${what} is not a public key or certificate for JWTs`);
+      skip(new InvalidArgumentError(`PEM block ${index + 1} of ${what} is not a public key or certificate for JWTs`));
+      return [];
     }
   });
 }

@@ -115,8 +115,23 @@ test("a reload takes a key of a PEM file away from a token that is known, and a 
   expect(await mirror.statuses(...tokens)).toEqual([200, 401]);
   expect(await after(signer.pem + next.pem)).toEqual([200, 200]);
   expect(await after(next.pem)).toEqual([401, 200]);
-  expect(await after('{"keys": []}')).toEqual([401, 200]);
+  expect(await after('{"keys": [')).toEqual([401, 200]);
   expect(mirror.log.filter(({ event }) => event === "reloadFailed")).toHaveLength(1);
+});
+
+test.each([
+  ["an empty JWKS", () => '{"keys": []}', 401],
+  ["an empty file", () => "", 401],
+  ["a JWKS with a secret", () => jwks(rsa).replace("[", '[{"kty": "oct", "k": "AA"},'), 200],
+  ["a PEM file with an invalid block", () => `-----BEGIN PUBLIC KEY-----\n${rsa.pem}`, 200],
+])("a reload of %s takes a removed key away", async (_, textOf, statusOfOther) => {
+  const httpJwtKeys = fileWith(rsa.pem + signer.pem);
+  const mirror = await startMirror({ httpJwtKeys });
+  const tokens = await Promise.all([signer.sign(), rsa.sign()]);
+  expect(await mirror.statuses(...tokens)).toEqual([200, 200]);
+  writeFileSync(httpJwtKeys, textOf());
+  mirror.reload();
+  expect([await mirror.statuses(...tokens), mirror.problems()]).toEqual([[401, statusOfOther], ["reload_failed"]]);
 });
 
 test("a long subject gets a short name that no other subject has", async () => {
