@@ -38,7 +38,7 @@ test.skipIf(!isInstalled("python3", "systemd-notify"))(
   60_000,
 );
 
-test("keys of clients come and go at SIGHUP, and a file that holds none changes nothing", async () => {
+test("keys of clients come and go at SIGHUP, and a file that holds none is left out", async () => {
   const [alice, bob] = [generateKeyPair(), generateKeyPair()];
   const keys = writeKeyFiles(generateKeyPair(), { directory, name: "server", force: false });
   const clients = join(directory, "clients");
@@ -56,14 +56,14 @@ test("keys of clients come and go at SIGHUP, and a file that holds none changes 
 
   writeFileSync(join(clients, "bob.pub"), "no key");
   server.signal("SIGHUP");
-  await server.says("the keys of clients stay as they were");
+  await server.says("the keys of clients were read again, except for one entry");
   await client.set("mark", "hers");
   await client.session.close();
 
   writeFileSync(join(clients, "bob.pub"), publicCertificate(bob));
   rmSync(join(clients, "alice.pub"));
   server.signal("SIGHUP");
-  await server.says("the keys of clients were read again");
+  await server.says('"the keys of clients were read again"');
   await using other = await KeyValueClient.connect(options(bob));
   expect(await other.get("mark")).toBe("hers");
   await expect(KeyValueClient.connect({ ...options(alice), connectTimeoutMs: 1_000 })).rejects.toThrow(

@@ -36,20 +36,19 @@ function start() {
   return { directory, credentials, log, add, reload, fileOf: (name: string) => join(directory, `${name}.pub`) };
 }
 
-test("a broken file keeps its own key, and holds up no other change", () => {
+test("a file without a key admits nobody, and holds up no other change", () => {
   const { credentials, log, add, reload, fileOf } = start();
   for (const name of ["bob", "dan"]) writeFileSync(fileOf(name), "no key");
   rmSync(fileOf("ann"));
   add("cy");
-  expect(reload()).toEqual(["bob", "cy"]);
-  expect(reload()).toEqual(["bob", "cy"]);
+  expect(reload()).toEqual(["cy"]);
+  expect(reload()).toEqual(["cy"]);
   expect(log).toEqual([
     { event: "reloadFailed", problem: expect.stringContaining("bob.pub") },
     { event: "reloadFailed", problem: expect.stringContaining("dan.pub") },
   ]);
   rmSync(fileOf("bob"));
   expect(reload()).toEqual(["cy"]);
-  // A start has no earlier keys to fall back on.
   expect(() => credentials.curve()).toThrow("dan.pub holds no public key");
 });
 
