@@ -39,6 +39,15 @@ export function parseUsers(bytes: Uint8Array, fileName: string, skip: Skip = ref
   return { names, hasTokens: nameByDigest.size > 0, nameOf: (token) => nameByDigest.get(digestOf(token)) };
 }
 
+/** Those of the `former` users that are still `listed`, with the same tokens. */
+export function remainingUsers(former: Users, listed: Users): Users {
+  return {
+    names: former.names.union(listed.names),
+    hasTokens: former.hasTokens && listed.hasTokens,
+    nameOf: (token) => (listed.nameOf(token) === former.nameOf(token) ? former.nameOf(token) : undefined),
+  };
+}
+
 function problemOf(name: string, token: string, rest: readonly string[]): string | undefined {
   if (token === "" || !(rest[0] ?? "#").startsWith("#")) return "must have a name, a space and a token";
   if (name.includes("\uFFFD")) return "is not UTF-8";

@@ -56,7 +56,7 @@ test("keys of clients come and go at SIGHUP, and a file that holds none is left 
 
   writeFileSync(join(clients, "bob.pub"), "no key");
   server.signal("SIGHUP");
-  await server.says("the keys of clients were read again, except for one entry");
+  await server.says("the keys of clients were read again, but not all of them count");
   await client.set("mark", "hers");
   await client.session.close();
 

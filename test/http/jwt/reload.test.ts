@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { chmodSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { fileWith, Signer, startMirror } from "./stage.ts";
 
@@ -24,6 +24,16 @@ test("a removed user loses access although another line is invalid", async () =>
   expect(mirror.log.filter(({ event }) => event === "reloadFailed")).toMatchObject([
     { problem: expect.stringContaining("line 1 of") },
   ]);
+});
+
+test("a file that others can read removes users, and adds none", async () => {
+  const { mirror, httpUsers, reload } = await start();
+  expect(await reload(httpUsers, `ann ${ann}\nbob ${bob}`)).toEqual([200, 200, 401]);
+  chmodSync(httpUsers, 0o644);
+  expect(await reload(httpUsers, `bob ${bob}\ncy ${cy}`)).toEqual([401, 200, 401]);
+  expect(mirror.problems()).toEqual(["reload_failed"]);
+  chmodSync(httpUsers, 0o600);
+  expect(await reload(httpUsers, `bob ${bob}\ncy ${cy}`)).toEqual([401, 200, 200]);
 });
 
 test("a token of two users admits neither", async () => {
