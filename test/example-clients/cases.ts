@@ -92,7 +92,8 @@ export function testExampleClient(start: StartClient): void {
     });
     let proposals = 0;
     const { port } = await serve(async () => (++proposals === 2 ? stall : undefined));
-    expect(await run(context, port, "wait", 2_000).ended).toMatch(/^ready\nthe server has not answered .*\nexit 1$/);
+    // The same limit holds for the handshake, for which a JVM on a busy machine needs seconds.
+    expect(await run(context, port, "wait", 6_000).ended).toMatch(/^ready\nthe server has not answered .*\nexit 1$/);
     release();
   });
 

@@ -14,6 +14,7 @@ import { Curve } from "../../runtime/transport/zmtp/curve/index.ts";
 import { zmtp } from "../../runtime/transport/zmtp/index.ts";
 import type { MechanismMaker } from "../../runtime/transport/zmtp/mechanism.ts";
 import { nullMechanism } from "../../runtime/transport/zmtp/null-mechanism.ts";
+import { freePort } from "../support/child-server.ts";
 import { portIn, Stage } from "../support/interop.ts";
 import { Notebook } from "../support/notebook.ts";
 import { engineThat } from "../support/practice.ts";
@@ -89,8 +90,8 @@ describe("a client of a name", () => {
   test("whose first address belongs to a server with another key reaches the one that it means", async () => {
     const [client, meant, stranger] = [generateKeyPair(), generateKeyPair(), generateKeyPair()];
     const clientKeys = [client.publicKey];
-    const first = await serve({ address: "tcp://127.0.0.2:0", curve: { keys: stranger, clientKeys } });
-    const port = portIn(first.address);
+    const port = await freePort();
+    const first = await serve({ address: `tcp://127.0.0.2:${port}`, curve: { keys: stranger, clientKeys } });
     const second = await serve({ address: `tcp://127.0.0.3:${port}`, curve: { keys: meant, clientKeys } });
     const curve = new Curve({ keys: client, serverKey: meant.publicKey });
     const transport = resolving(["127.0.0.2", "127.0.0.3"], (address) => curve.clientMechanism(address));
@@ -100,7 +101,8 @@ describe("a client of a name", () => {
 
   test("that names several members finds the one that leads", async () => {
     const follower = engineThat({ role: "follower", leader: "b" }, () => Promise.reject(new Error("it follows")));
-    const port = portIn((await serve({ address: "tcp://127.0.0.2:0", engine: follower })).address);
+    const port = await freePort();
+    await serve({ address: `tcp://127.0.0.2:${port}`, engine: follower });
     const leader = await serve({ address: `tcp://127.0.0.3:${port}`, memberId: "b" });
     const transport = resolving(["127.0.0.2", "127.0.0.3"]);
     const members = { a: `tcp://many.test:${port}`, b: `tcp://many.test:${port}` };
@@ -109,11 +111,10 @@ describe("a client of a name", () => {
   });
 
   test("whose first address takes connections and says nothing goes on to the second", async () => {
-    const silent = createServer((socket) => socket.on("error", () => {})).listen(0, "127.0.0.2");
+    const port = await freePort();
+    const silent = createServer((socket) => socket.on("error", () => {})).listen(port, "127.0.0.2");
     await once(silent, "listening");
     stage.defer(async () => silent.close());
-    const address = silent.address();
-    const port = typeof address === "object" ? address?.port : undefined;
     await serve({ address: `tcp://127.0.0.3:${port}` });
     const transport = resolving(["127.0.0.2", "127.0.0.3"]);
     const members = { service: `tcp://many.test:${port}` };

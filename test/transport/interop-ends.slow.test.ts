@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
 import type { RoutingId } from "../../runtime/transport/transport.ts";
+import { freePort } from "../support/child-server.ts";
 import type { ClientEnd, ServerEnd } from "../support/ends.ts";
 import { createTransport, pairs, type SpeakerOptions, Stage } from "../support/interop.ts";
 
@@ -22,8 +23,9 @@ describe.each(pairs)("a %s client and a %s server", (clientName, serverName) => 
   });
 
   test("a killed server is lost, and its successor on the same port is reached", async () => {
-    const child = stage.start("transport/peer.child.ts", "server", "tcp://127.0.0.1:0", serverName);
-    const address = (await child.said("listens ")).slice("listens ".length);
+    const address = `tcp://127.0.0.1:${await freePort()}`;
+    const child = stage.start("transport/peer.child.ts", "server", address, serverName);
+    await child.said("listens ");
     const transport = createTransport(clientName);
     const client = stage.connect(transport, address);
     expect(await client.echo("alive")).toBe("alive");

@@ -206,16 +206,15 @@ async function rawServer(visit: (socket: Socket) => void) {
     visit(socket);
     for (const visitor of visitors.splice(0)) visitor();
   });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const port = await freePort();
+  await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
   const close = async (): Promise<void> => {
     for (const socket of sockets) socket.destroy();
     await new Promise((resolve) => server.close(resolve));
   };
   stage.defer(close);
-  const address = server.address();
-  if (address === null || typeof address === "string") throw new Error("a TCP server has a port");
   return {
-    port: address.port,
+    port,
     visited: () => new Promise<void>((resolve) => visitors.push(resolve)),
     close,
   };
