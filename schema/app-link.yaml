@@ -52,4 +52,7 @@ messages:
         A member sends this to the address that it announces for itself, to learn whether the frame reaches it or
         another server. Every receiver closes the connection.
       fields:
-        nonce: { type: "bytes[16]", example: 0123456789abcdef, doc: "Random bytes that only the sending process knows." }
+        nonce:
+          type: "bytes[16]"
+          example: 0123456789abcdef
+          doc: Random bytes that only the sending process knows.
