@@ -161,7 +161,7 @@ const ofJobs: readonly Mutation[] = [
     doc: "the handlers of an ended session are not stopped",
     file: clientWork,
     original: "for (const job of this.#running) this.#stop(job, error);\n    for (const all",
-    mutated: "this.#running.clear();\n    for (const all",
+    mutated: "for (const job of [...this.#running]) this.#running.delete(job);\n    for (const all",
   },
 ];
 

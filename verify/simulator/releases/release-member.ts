@@ -159,9 +159,9 @@ export class ReleaseMember {
   }
 
   /** Performs all requests of the core, and fires its timer if that is due. */
-  work(): void {
+  work(isDone: () => boolean = () => false): void {
     if (this.isUp) this.#shell.ring();
-    while (this.isUp && this.#requests.length > 0) this.#requests.shift()?.();
+    while (this.isUp && this.#requests.length > 0 && !isDone()) this.#requests.shift()?.();
   }
 
   /** Shuts down cleanly. The engine of this world never fails, so the stop must leave nothing for the next start to decide. */

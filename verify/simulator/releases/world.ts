@@ -107,6 +107,7 @@ export class ReleaseWorld implements ReleaseMemberWorld {
       [4, () => this.#restart(anybody())],
       [6, () => this.#deploy(anybody())],
       [4, () => this.#beginUpgrade()],
+      [2, () => this.#deployDuringUpgrade()],
       [2, () => this.#takeBackup()],
       [1, () => this.#restore()],
       [1, () => random.happens(0.5) && this.#move()],
@@ -197,6 +198,27 @@ export class ReleaseWorld implements ReleaseMemberWorld {
       const isAgreed = "error" in outcome || this.#upgrade !== upgrade || able.size === this.memberIds.length;
       check(isAgreed, "upgrade agreed", () => `version ${version} begins, and only [${[...able]}] have it`);
     });
+  }
+
+  /** Kills the leader between a change of version and its snapshot. The next code may have dropped that version. */
+  #deployDuringUpgrade(): void {
+    const leader = this.#leader;
+    if (leader?.isUp !== true) return;
+    const { version } = this.store.facts;
+    const hasChanged = () => this.store.facts.version !== version;
+    leader.call({ type: "snapshot" });
+    leader.work();
+    this.#beginUpgrade();
+    for (let step = 0; step < 8 && !hasChanged(); step++) {
+      this.nowMs += STEP_MS;
+      for (const member of this.#members) this.#advanceUntil(member, hasChanged);
+    }
+    if (hasChanged()) this.#restart(leader, this.#drawCode(this.store.facts.version + 1));
+  }
+
+  #advanceUntil(member: ReleaseMember, isDone: () => boolean): void {
+    if (!isDone()) member.applyUpTo(this.store.lastIndex);
+    member.work(isDone);
   }
 
   newEpoch(): number {
@@ -301,6 +323,10 @@ export class ReleaseWorld implements ReleaseMemberWorld {
     new ReleaseMember(this, "early", this.#drawCode(1), undefined).applyUpTo(1);
     this.count("restore");
     this.#replaceStore(backup, { keepSessions: false });
+    if (this.#random.happens(0.5)) return;
+    // The backup is from before the deployed release.
+    const drawn = this.#drawCode(backup.facts.version + 1);
+    for (const member of [...this.#members]) this.#restart(member, { ...drawn, oldestVersion: drawn.version });
   }
 
   /** Retires the store, and goes on in another one with the same sessions. Commands may still be on their way. */
