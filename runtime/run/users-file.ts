@@ -8,7 +8,8 @@ import { refuse, type Skip } from "./invalid-entries.ts";
 export interface Users {
   /** Also those on invalid lines, so that a mistake does not free a name for a JWT. */
   readonly names: ReadonlySet<string>;
-  readonly hasTokens: boolean;
+  /** The owner of each valid token. */
+  readonly nameByDigest: ReadonlyMap<string, string>;
   nameOf(token: string): string | undefined;
 }
 
@@ -36,16 +37,17 @@ export function parseUsers(bytes: Uint8Array, fileName: string, skip: Skip = ref
   }
   // Otherwise one of the users with such a token would act as the other.
   for (const digest of sharedDigests) nameByDigest.delete(digest);
-  return { names, hasTokens: nameByDigest.size > 0, nameOf: (token) => nameByDigest.get(digestOf(token)) };
+  return usersOf(names, nameByDigest);
 }
 
-/** Those of the `former` users that are still `listed`, with the same tokens. */
+/** Keeps a former user only if the new file lists the same token for that user, so the file can admit nobody new. */
 export function remainingUsers(former: Users, listed: Users): Users {
-  return {
-    names: former.names.union(listed.names),
-    hasTokens: former.hasTokens && listed.hasTokens,
-    nameOf: (token) => (listed.nameOf(token) === former.nameOf(token) ? former.nameOf(token) : undefined),
-  };
+  const remaining = [...former.nameByDigest].filter(([digest, name]) => listed.nameByDigest.get(digest) === name);
+  return usersOf(former.names.union(listed.names), new Map(remaining));
+}
+
+function usersOf(names: Users["names"], nameByDigest: Users["nameByDigest"]): Users {
+  return { names, nameByDigest, nameOf: (token) => nameByDigest.get(digestOf(token)) };
 }
 
 function problemOf(name: string, token: string, rest: readonly string[]): string | undefined {

@@ -33,6 +33,10 @@ write() {
 
 if [ "$1" = 0.6.0 ]; then
   cd "$root"
+  if [ "$(node -p 'require("./package.json").version')" != 0.6.0 ]; then
+    echo "only the code of 0.6.0 may write its fixtures" >&2
+    exit 2
+  fi
   for kind in stopped killed disk-stopped disk-killed etcd backup archive; do
     write $programs/orchard/write-orchard.child.ts $kind "$here/fixtures/0.6.0/orchard-$kind"
   done

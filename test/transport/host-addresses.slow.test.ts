@@ -88,10 +88,10 @@ describe("a client of a name", () => {
   });
 
   test("whose first address belongs to a server with another key reaches the one that it means", async () => {
-    const [client, meant, stranger] = [generateKeyPair(), generateKeyPair(), generateKeyPair()];
+    const [client, meant, other] = [generateKeyPair(), generateKeyPair(), generateKeyPair()];
     const clientKeys = [client.publicKey];
     const port = await freePort();
-    const first = await serve({ address: `tcp://127.0.0.2:${port}`, curve: { keys: stranger, clientKeys } });
+    const first = await serve({ address: `tcp://127.0.0.2:${port}`, curve: { keys: other, clientKeys } });
     const second = await serve({ address: `tcp://127.0.0.3:${port}`, curve: { keys: meant, clientKeys } });
     const curve = new Curve({ keys: client, serverKey: meant.publicKey });
     const transport = resolving(["127.0.0.2", "127.0.0.3"], (address) => curve.clientMechanism(address));

@@ -32,6 +32,10 @@ test("a file that others can read removes users, and adds none", async () => {
   chmodSync(httpUsers, 0o644);
   expect(await reload(httpUsers, `bob ${bob}\ncy ${cy}`)).toEqual([401, 200, 401]);
   expect(mirror.problems()).toEqual(["reload_failed"]);
+  expect([await reload(httpUsers, `cy ${cy}`), mirror.problems().toSorted()]).toEqual([
+    [401, 401, 401],
+    ["nobody_admitted", "reload_failed"],
+  ]);
   chmodSync(httpUsers, 0o600);
   expect(await reload(httpUsers, `bob ${bob}\ncy ${cy}`)).toEqual([401, 200, 200]);
 });
