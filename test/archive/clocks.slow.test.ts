@@ -132,6 +132,8 @@ test("after a start with a clock that was ahead, each time gives what the servic
   const afterRestart = await moment();
   await right.ship("e");
   await right.stop();
+  const amongWrong = await restore(at("archive"), "--check", "--at", iso(whileWrong + HOUR));
+  expect(amongWrong).toEqual(saying(2, "whose clock was ahead, is of a later time"));
   // The times of the wrong entries come round again.
   move(3 * HOUR);
   const later = await moment();

@@ -129,7 +129,12 @@ async function checkTime(model: ArchiveModel, atUnixMs: number, { clocks, rivals
     return clocks && states.some((other) => other.epoch > state.epoch && other.atUnixMs >= (own?.atUnixMs ?? 0));
   };
   const goesOn = (state: Entry) => shown.some(({ store, index }) => store === state.store && index > state.index);
-  const running = states.filter((state) => goesOn(state) && !hasYielded(state));
+  // A copy continues the history of its store. If it sets the time back, that holds for the store's entries too.
+  const isSetBack = (state: Entry) => {
+    const last = model.entries.findLast(({ store }) => store === state.store) as Entry;
+    return clocks && states.some((other) => other !== state && lineOf(other).includes(last));
+  };
+  const running = states.filter((state) => goesOn(state) && !hasYielded(state) && !isSetBack(state));
   if (!(result instanceof Error)) {
     expect(states.map(nameOf), about).toContain(nameOf(result));
     // Several entries can have the last millisecond of a history.
@@ -143,12 +148,12 @@ async function checkTime(model: ArchiveModel, atUnixMs: number, { clocks, rivals
   else if (about.includes("no state"))
     expect(states.filter((state) => isRestorable(model, state)).map(nameOf), about).toEqual([]);
   else if (about.includes("an unreadable file")) expect(model.story.join(), about).toContain("/origin");
-  else if (about.includes("ends with")) expect(running.map(nameOf), about).toEqual([]);
   else if (about.includes("clock was ahead"))
     expect(
       shown.some((entry) => lineOf(entry).some((earlier) => earlier.atUnixMs > entry.atUnixMs)),
       about,
     ).toBe(true);
+  else if (about.includes("ends with")) expect(running.map(nameOf), about).toEqual([]);
   else {
     // The file with the next entry tells its time.
     const nextOnes = model.entries.filter(({ before }) => states.includes(before as Entry));

@@ -1,5 +1,6 @@
 /** The errors of a restore that cannot be planned. */
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
+import type { Point } from "../names.ts";
 import { damagedArchive } from "../sealing.ts";
 import type { Period, Timeline } from "./timeline.ts";
 import type { BrokenTrail } from "./trail.ts";
@@ -28,18 +29,21 @@ export function sharedTime(timelines: readonly Timeline[]): Error {
   return ambiguous(`the histories of ${namesOf(timelines.map(({ branch }) => branch))} both have that time`);
 }
 
-export function endsEarlier({ branch: { nodes, replacedBy }, periods }: Timeline): Error {
+export function endsEarlier({ branch: { nodes, replacedBy }, periods }: Timeline, ahead: Point | undefined): Error {
   const { index, atUnixMs } = (periods.at(-1) as Period).start;
   const cause = replacedBy?.origin.cause;
   const event = cause === "Unreadable" ? "an unreadable file" : cause === "Restore" ? "a restore" : "another store";
   const subject = cause === undefined ? "the archive" : `the history before ${event}`;
-  const advice =
-    cause === undefined
-      ? `--at ${index} gives its last state, and so does --accept-end`
-      : `--at ${index} --chain ${nodes[0].chain.name} gives its last state`;
-  return new ArchiveEndsError(
-    `${subject} ends with entry ${index} of ${new Date(atUnixMs).toJSON()}, so it may lack changes before that time. ${advice}`,
-  );
+  const end = `${subject} ends with entry ${index} of ${new Date(atUnixMs).toJSON()}`;
+  const advice = `--at ${index}${cause === undefined ? "" : ` --chain ${nodes[0].chain.name}`} gives its last state`;
+  // The time may be meant as that of an entry before the clock was set back, for which the last state would be wrong.
+  if (ahead !== undefined) {
+    return new ArchiveEndsError(
+      `${end}, but entry ${ahead.index}, whose clock was ahead, is of a later time. Choose such an entry by its number. ${advice}`,
+    );
+  }
+  const other = cause === undefined ? ", and so does --accept-end" : "";
+  return new ArchiveEndsError(`${end}, so it may lack changes before that time. ${advice}${other}`);
 }
 
 export function flawed({ start, lastIndex, flaw }: Period): Error {

@@ -4,7 +4,7 @@ import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
 import { lastFileOf } from "../names.ts";
 import { type LeaderChange, leaderChangesIn } from "./code-changes.ts";
 import { ambiguous, broken, endsEarlier, flawed, noSuchState, severalLive, sharedTime } from "./refusals.ts";
-import { claiming, type Period, timelinesOf } from "./timeline.ts";
+import { claiming, hiddenAfter, type Period, timelinesOf } from "./timeline.ts";
 import { type Trail, trailsIn } from "./trail.ts";
 import { type Branch, type ChainOrigin, epochAt, type HistoryTree, historyTree } from "./tree.ts";
 
@@ -110,7 +110,8 @@ function mayHave({ epoch, index }: Position): (branch: Branch) => boolean {
 
 /** Throws unless the archive shows that it has every change up to the time. */
 function periodAt(tree: HistoryTree, atUnixMs: number, { chain, acceptsEnd }: Wanted): Period {
-  const begun = timelinesOf(tree).filter(({ fromUnixMs }) => fromUnixMs <= atUnixMs);
+  const timelines = timelinesOf(tree);
+  const begun = timelines.filter(({ fromUnixMs }) => fromUnixMs <= atUnixMs);
   const chosen = chain === undefined ? undefined : begun.find(({ branch }) => tree.live.includes(branch));
   const claims = chosen === undefined ? claiming(begun, atUnixMs) : [chosen];
   if (claims.length > 1) throw sharedTime(claims);
@@ -124,5 +125,5 @@ function periodAt(tree: HistoryTree, atUnixMs: number, { chain, acceptsEnd }: Wa
   // The branch has had later entries, whose times are unknown. Some of them may be from before the wanted time.
   if (lastIndex > period.lastIndex) throw flawed({ ...period, lastIndex, flaw: "gap" });
   if (acceptsEnd && timeline.branch.replacedBy === undefined) return period;
-  throw endsEarlier(timeline);
+  throw endsEarlier(timeline, hiddenAfter(timelines, atUnixMs));
 }

@@ -34,6 +34,13 @@ export function timelinesOf({ branches }: HistoryTree): readonly Timeline[] {
   return timelines.map((timeline) => ({ ...timeline, claims: claimsOf(timeline, timelines) }));
 }
 
+/** An entry of a later time than this one, which no time finds because the clock was set back after it. */
+export function hiddenAfter(timelines: readonly Timeline[], atUnixMs: number): Point | undefined {
+  return timelines
+    .flatMap(({ branch, toUnixMs }) => marksOf(branch).filter((mark) => mark.atUnixMs > toUnixMs))
+    .find((mark) => mark.atUnixMs > atUnixMs);
+}
+
 export function claiming(timelines: readonly Timeline[], atUnixMs: number): readonly Timeline[] {
   return timelines.filter(({ claims }) => claims.some(([from, to]) => from <= atUnixMs && atUnixMs <= to));
 }
