@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { ClientCore } from "../../runtime/calls/core/client-core.ts";
 import type { TypedMessage } from "../../runtime/calls/core/flows.ts";
+import { FollowUpIds } from "../../runtime/calls/core/id-table.ts";
 import { limits } from "../../runtime/calls/core/limits.ts";
 import { clientCalls } from "./generated/shelf/calls.ts";
 
@@ -207,4 +208,13 @@ test.each([
   receive(core, { type: "Total", serial: 1 }, 3, 0);
   core.close({ code: "ERR_CLOSED", reason: "done" }, 0);
   expect(events).toEqual(["write", "write", event]);
+});
+
+test("an id that is too many to remember still counts as one of a cancel", () => {
+  const ids = new FollowUpIds();
+  for (let id = 1; id < limits.flowFollowUpIdsMax; id++) ids.add(id);
+  expect([ids.mayHave(1n), ids.mayHave(0)]).toEqual([true, false]);
+  ids.add("last");
+  ids.add("beyond");
+  expect(ids.mayHave("beyond")).toBe(true);
 });

@@ -86,8 +86,6 @@ export class World {
         return true;
       },
       unclaimed: (message) => {
-        // A refusal frees a call's id, although its cancelling may still be answered by the former server.
-        if (link === "hidden" && message.type !== "Changed") return true;
         assert(this.#unseenAnswers <= 0, "a push does not overtake an answer");
         assert.equal(keyOf(message), this.#pushesOnTheWay.shift(), "only pushes reach onMessage, in their order");
         this.#note("pushed");

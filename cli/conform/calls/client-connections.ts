@@ -5,7 +5,7 @@ import { partialAt } from "./client-calls.ts";
 import type { ClientStage } from "./client-stage.ts";
 import { type Conversations, onlyIf } from "./conversation.ts";
 import type { Message } from "./family-messages.ts";
-import { inCall } from "./sample-flow.ts";
+import { idAt, inCall } from "./sample-flow.ts";
 
 export const clientConnections: Conversations<ClientStage> = {
   "single-bytes": {
@@ -140,6 +140,28 @@ export const clientConnections: Conversations<ClientStage> = {
       await stage.server.send(material.versionsFor(inCall(flow, flow.ask, id), oldest, oldest));
       stage.server.version = oldest;
       await stage.answer(await stage.arrival(flow, call));
+    },
+  },
+
+  "refused-cancel": {
+    note: "a refusal that may be meant for the cancel of an earlier call neither repeats a call nor frees its id",
+    flows: ({ old, hello }) => onlyIf(hello, old).filter(({ stop }) => stop !== undefined),
+    async play(stage, example, material) {
+      const { oldest = 0 } = material;
+      const flow = { ...example, ask: inCall(example, example.ask, idAt(example, 2)), ids: undefined };
+      await stage.connect();
+      const first = await stage.call(flow, { keepsId: true });
+      stage.client.tell({ action: "cancel", call: first.call });
+      await stage.expectFailure(first.call, "ERR_ABORTED");
+      await stage.expectStop(first);
+      await stage.server.send(stage.lastOf(first));
+      const second = await stage.call(flow, { keepsId: true });
+      await stage.server.send(material.versionsFor(flow.ask, oldest, oldest));
+      await stage.expectFailure(second.call, "ERR_UNSUPPORTED", "unknown");
+      await stage.expectStop(second);
+      await stage.server.send(material.versionsFor(flow.ask, oldest, oldest));
+      stage.start(flow, { keepsId: true });
+      await stage.server.expectNothing();
     },
   },
 

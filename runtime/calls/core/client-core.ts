@@ -22,7 +22,7 @@ import {
   type VersionedMessage,
   withId,
 } from "./flows.ts";
-import { IdTable } from "./id-table.ts";
+import { FollowUpIds, IdTable } from "./id-table.ts";
 import { limits } from "./limits.ts";
 import { PeerError } from "./peer-error.ts";
 import { RequestFrames } from "./request-frames.ts";
@@ -103,6 +103,7 @@ export class ClientCore {
   readonly #waitingInSetUp = new WaitingCalls();
   readonly #followUps = new Fifo<FollowUp>();
   readonly #ids = new IdTable<Progress>();
+  readonly #followUpIds = new FollowUpIds();
   readonly #inbox = new Fifo<Arrival>();
   #connection = 0;
   #setUp: "due" | "running" | "done";
@@ -381,6 +382,7 @@ export class ClientCore {
       progress.dueAt = now + call.timeoutMs;
       progress.hasEndedRequests = !wantsMore;
     }
+    if (this.#calls.negotiation !== undefined) this.#followUpIds.add(progress.id);
     this.#effects.write(frame);
     if (wantsMore) call.wantMore?.();
   }
@@ -493,7 +495,7 @@ export class ClientCore {
     const { call, version } = progress;
     const reason = this.#choice.explain(`the server does not know the request in version ${version}`);
     // The refused frame may be another one with this id, so the handler may have run.
-    if (call.flow?.more !== undefined || this.#areIdsShared) {
+    if (call.flow?.more !== undefined || this.#areIdsShared || this.#followUpIds.mayHave(progress.id)) {
       if (progress.state === "sent") this.#giveUp(progress, { code: "ERR_UNSUPPORTED", reason }, now);
     } else if (progress.state === "sent" && progress.frame !== undefined && !this.#choice.serverHas(version)) {
       this.#move(progress, "refused");
@@ -671,6 +673,7 @@ export class ClientCore {
     this.#isPaused = false;
     this.#inbox.clear();
     this.#followUps.clear();
+    this.#followUpIds.clear();
     const question = unconfirmed > 0 && !this.#settings.hidesConnections ? this.#choice.receiptQuestion() : undefined;
     this.#choice.connectionEnded();
     if (this.#effects.setUp !== undefined) this.#setUp = "due";

@@ -1,5 +1,6 @@
 import { isBytes } from "../../wire/index.ts";
 import { type Flow, type IdRange, idTypes } from "./flows.ts";
+import { limits } from "./limits.ts";
 
 /**
  * The ids that are in use on a connection, each with its call. Flows with the same `match` share their ids, because
@@ -46,6 +47,30 @@ export class IdTable<Call> {
     const ids = new FieldIds<Call>();
     this.#byField.set(match, ids);
     return ids;
+  }
+}
+
+/**
+ * The ids with which a cancel or a further request has left. Such a frame needs no answer, so its refusal can come at
+ * any later time, when another call has the id.
+ */
+export class FollowUpIds {
+  readonly #keys = new Set<Key>();
+
+  add(id: unknown): void {
+    if (!this.#isFull) this.#keys.add(keyOf(id));
+  }
+
+  mayHave(id: unknown): boolean {
+    return this.#isFull || this.#keys.has(keyOf(id));
+  }
+
+  clear(): void {
+    this.#keys.clear();
+  }
+
+  get #isFull(): boolean {
+    return this.#keys.size >= limits.flowFollowUpIdsMax;
   }
 }
 

@@ -20,6 +20,8 @@ export class CallLimits {
   readonly flowWaitingMax: number = 10_000;
   /** @internal Calls whose ids a client keeps although their answers count as lost. */
   readonly flowLostCallsMax: number = 10_000;
+  /** @internal Ids of cancelled calls and uploads that a client remembers. After that it trusts no refusal of a version. */
+  readonly flowFollowUpIdsMax: number = 10_000;
   /** @internal Bytes of messages that wait for the program's loops, from which a client or server stops reading. */
   readonly flowUnreadBytesMax: number = 1024 * 1024;
   /** @internal Messages that a generator yields in a row before timers and other connections get their turn. */

@@ -9,8 +9,8 @@ import { environmentOf, isMissing, languages, schemaPath } from "./languages.ts"
 
 /** The counts show it if a conversation no longer finds a flow that suits it. */
 const runs = [
-  { schema: schemaPath("mixed.yaml"), link: "tcp", count: 67 },
-  { schema: schemaPath("mixed.yaml"), link: "zeromq", count: 55 },
+  { schema: schemaPath("mixed.yaml"), link: "tcp", count: 68 },
+  { schema: schemaPath("mixed.yaml"), link: "zeromq", count: 56 },
   { schema: schemaPath("shelf.yaml"), link: "tcp", count: 57 },
   { schema: schemaPath("shelf.yaml"), link: "zeromq", count: 44 },
   { schema: join(root, "examples/device/logger.yaml"), link: "tcp", count: 25 },

@@ -25,6 +25,13 @@ const bugs: Readonly<Record<string, Readonly<Record<CallLanguage, Edit>>>> = {
     go: ["&CallError{f.code, CallUnknown,", "&CallError{f.code, CallNotApplied,"],
     java: ["wasSent ? Outcome.UNKNOWN : Outcome.NOT_APPLIED", "Outcome.NOT_APPLIED"],
   },
+  // The refusal of an earlier call's cancel is taken for that of the present call.
+  "client/request/refused-cancel": {
+    typescript: ["this.#isFull || this.#keys.has(keyOf(id))", "false"],
+    python: ["call.id in self._follow_up_ids", "False"],
+    go: ["n.followUpIDs[call.id] ||", ""],
+    java: ["followUpIds.contains(id)", "false"],
+  },
   // The server answers in its own version.
   "server/request/older-client": {
     typescript: ["withId(counted, flow, request.id), request.version)", "withId(counted, flow, request.id), 2)"],

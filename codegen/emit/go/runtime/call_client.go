@@ -118,6 +118,7 @@ func (c *callClient) attach(link callLink) *callConnection {
 		return nil
 	}
 	n := &callConnection{client: c, link: link, calls: map[callKey]*callProgress{}, nextIDs: map[string]uint64{}}
+	n.followUpIDs = map[callID]bool{}
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	n.pushCtx = context.WithValue(n.ctx, callPushKey{c}, true)
 	n.version, n.isSetUp = c.newestOf(nil), c.settings.OnConnect == nil

@@ -28,6 +28,9 @@ type callConnection struct {
 	oneWaySent, oneWayArrived int
 	// areIDsShared says that a message of Send had an id that a call can have, so that a refusal may be meant for either.
 	areIDsShared bool
+	// followUpIDs have left in a cancel or a further request. That needs no answer, so its refusal can come when
+	// another call has the id.
+	followUpIDs map[callID]bool
 
 	isSetUp, hasBegunSetUp bool
 	isHealthy              bool

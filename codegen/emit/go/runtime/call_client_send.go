@@ -45,6 +45,7 @@ func (n *callConnection) noteSent(call *callProgress, id callID, bytes int) {
 		n.nextIDs[call.flow.match] = call.counted + 1
 	}
 	if call.more != nil {
+		n.noteFollowUp(call)
 		call.uploadDone = make(chan struct{})
 		go n.upload(call)
 	}

@@ -157,6 +157,7 @@ func (c *callClient) abandon(call *callProgress, err error) {
 	n.countUnread(call, -call.unreadBytes)
 	switch {
 	case flow.cancel.isIn(call.version):
+		n.noteFollowUp(call)
 		n.writeOwn(flow.cancel.ask, callAssigned{version: call.version, id: call.id})
 	case flow.isInOrder() && flow.more != nil && !call.hasEndedRequests && c.end == nil:
 		// The server would wait for the rest, and could answer no later call before that.

@@ -110,12 +110,18 @@ func (n *callConnection) chooseVersion() {
 	n.repeatRefused()
 }
 
+func (n *callConnection) noteFollowUp(call *callProgress) {
+	if n.client.table.negotiation != nil && len(n.followUpIDs) < callFollowUpIDsMax {
+		n.followUpIDs[call.id] = true
+	}
+}
+
 func (n *callConnection) takeRefusal(call *callProgress) {
 	c := n.client
 	reason := n.explain(fmt.Sprintf("the server does not know the request in version %d", call.version))
 	failure := callFailure{code: CallUnsupported, reason: reason}
 	switch {
-	case call.flow.more != nil || n.areIDsShared:
+	case n.areIDsShared || n.followUpIDs[call.id] || len(n.followUpIDs) == callFollowUpIDsMax:
 		// The refused frame may be another one with this id, so the handler may have run.
 		c.giveUp(call, failure)
 	case call.state == callSent && c.isDealer && !call.isRepeated && !n.server.has(call.version):
@@ -161,3 +167,6 @@ func (c *callClient) hintAtSilence() string {
 }
 
 const callAskAgain = time.Second
+
+// callFollowUpIDsMax limits the ids that a client remembers. After that it trusts no refusal of a version.
+const callFollowUpIDsMax = 10_000

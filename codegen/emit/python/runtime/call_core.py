@@ -96,6 +96,8 @@ class ClientCore:
         self._sent_bytes = self._unread_bytes = self._one_way_sent = self._one_way_arrived = 0
         # Whether a message of `send` had an id that a call can have, so that a refusal may be meant for either.
         self._are_ids_shared = False
+        # A cancel or a further request needs no answer, so its refusal can come when another call has the id.
+        self._follow_up_ids: set[Any] = set()
 
     def connected(self, link: Link) -> None:
         self._link = link
@@ -258,6 +260,7 @@ class ClientCore:
         self._sent_bytes += call.size
         call.version, call.one_way_before = self.choice.version or 0, self._one_way_sent
         if call.source is not None:
+            self._note_follow_up(call)
             call.uploader = spawn(self._upload(call, flow, link, call.source))
         elif self._counts["sent"] == 1:
             # A lone call has no others to wait for.
@@ -421,10 +424,14 @@ class ClientCore:
         if self._counts["refused"] and not self.choice.is_asking:
             self._repeat_refused()
 
+    def _note_follow_up(self, call: Call) -> None:
+        if self._calls.negotiation is not None and len(self._follow_up_ids) < _FOLLOW_UP_IDS_MAX:
+            self._follow_up_ids.add(call.id)
+
     def _refused(self, call: Call) -> None:
-        assert call.flow is not None and self._link is not None
+        assert self._link is not None
         reason = self.choice.explain(f"the server does not know the request in version {call.version}")
-        if call.flow.more or self._are_ids_shared:
+        if self._are_ids_shared or call.id in self._follow_up_ids or len(self._follow_up_ids) == _FOLLOW_UP_IDS_MAX:
             # The refused frame may be another one with this id, so the handler may have run.
             if call.state == "sent":
                 self._reject(call, call.error("ERR_UNSUPPORTED", reason))
@@ -518,6 +525,7 @@ class ClientCore:
         call.due_at = call.given_up_at + self._settings.timeout
         self._alarm.set(call.due_at)
         if call.version in flow.stop_versions:
+            self._note_follow_up(call)
             link.write(link.carried(self._calls.requests.encode(flow.own(flow.stop, call.id), call.version)))
         elif flow.match is None and call.source is not None and self.end is None:
             # The server would wait for the rest, and could answer no later call before that.
@@ -549,6 +557,7 @@ class ClientCore:
         unconfirmed, self._one_way_arrived = self._one_way_sent - self._one_way_arrived, self._one_way_sent
         self._are_ids_shared = self._is_paused = self._has_pause_failed_call = self._is_set_up_due = False
         self._inbox.clear()
+        self._follow_up_ids.clear()
         if link is not None:
             link.events = None
         self._events.released(link, failure, unconfirmed)
@@ -597,4 +606,5 @@ async def _numbered(source: Iterable[Any] | AsyncIterable[Any]) -> AsyncGenerato
 
 _IN_FLIGHT_BYTES_MAX = QUEUE_BYTES_MAX // 2
 _LOST_CALLS_MAX = 10_000
+_FOLLOW_UP_IDS_MAX = 10_000
 _ASK_AGAIN_SECONDS = 1.0

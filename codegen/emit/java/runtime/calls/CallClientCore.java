@@ -337,6 +337,7 @@ final class CallClientCore {
     call.version = versions.chosen;
     call.oneWayBefore = session.oneWaySent;
     if (call.upload != null) {
+      session.noteFollowUp(id);
       call.upload.start();
     }
   }
@@ -419,7 +420,7 @@ final class CallClientCore {
   private void refused(CallProgress call) {
     String reason = versions.explain("the server does not know the request in version " + call.version);
     CallFailure failure = new CallFailure(Code.ERR_UNSUPPORTED, reason);
-    if (call.flow.hasMore() || session.areIdsShared) {
+    if (session.mayHaveOtherFrame(call.id)) {
       // The refused frame may be another one with this id, so the handler may have run.
       if (call.stage == Stage.SENT) {
         giveUp(call, failure);
@@ -444,6 +445,7 @@ final class CallClientCore {
     move(call, Stage.ABANDONED);
     countUnread(call, -call.unreadBytes);
     if (Own.isIn(flow.cancel, call.version)) {
+      session.noteFollowUp(call.id);
       session.write(protocol.requests.encode(flow.withId(flow.cancel.message(), call.id), call.version));
     } else if (flow.isInOrder() && flow.hasMore() && !call.hasEndedRequests) {
       // The server would wait for the rest, and could answer no later call of the flow before that.

@@ -24,6 +24,9 @@ final class CallLimits {
   /** The default of both sides, so that no request waits in a server. */
   static final int IN_FLIGHT_MAX = 256;
 
+  /** Ids of cancelled calls and uploads that a client remembers. After that it trusts no refusal of a version. */
+  static final int FOLLOW_UP_IDS_MAX = 10_000;
+
   /** How long a closing connection waits for its last bytes to leave, and for the peer's end. */
   static final long LINGER_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -2,7 +2,9 @@ package runtime;
 
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -45,6 +47,9 @@ final class CallSession implements CallLink.Events {
   /** Whether the server has confirmed the messages of {@code send} at the close. */
   private final CompletableFuture<Boolean> receipt = new CompletableFuture<>();
 
+  /** A cancel or a further request needs no answer, so its refusal can come when another call has the id. */
+  private final Set<CallId> followUpIds = new HashSet<>();
+
   private Thread setUp;
   private int receiptsDue;
   private volatile Throwable loss;
@@ -67,6 +72,17 @@ final class CallSession implements CallLink.Events {
     if (negotiation != null && !areIdsShared) {
       areIdsShared = !CallField.isUnset(negotiation.match().in(core.protocol.requests.decode(frame).value()));
     }
+  }
+
+  void noteFollowUp(CallId id) {
+    if (core.protocol.negotiation != null && followUpIds.size() < CallLimits.FOLLOW_UP_IDS_MAX) {
+      followUpIds.add(id);
+    }
+  }
+
+  /** Whether a frame other than the request of its present call may have left with this id. */
+  boolean mayHaveOtherFrame(CallId id) {
+    return areIdsShared || followUpIds.contains(id) || followUpIds.size() == CallLimits.FOLLOW_UP_IDS_MAX;
   }
 
   void beginSetUp() {
