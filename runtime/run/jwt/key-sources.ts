@@ -1,5 +1,4 @@
 import { InvalidArgumentError } from "../../protocol/shared/errors.ts";
-import { keyFileText } from "../../security/keys/key-file-text.ts";
 import type { Logger } from "../../shared/telemetry/logging.ts";
 import type { Skip } from "../invalid-entries.ts";
 import { limits } from "../limits.ts";
@@ -23,8 +22,10 @@ export class FileKeys implements KeySource {
 
   /** A file without keys counts too, because its last key may have leaked. Throws `InvalidArgumentError`. */
   read(bytes: Uint8Array, what: string, skip: Skip): void {
-    this.keys = keyFileText(bytes, what).trim() === "" ? [] : parseSigningKeys(bytes, what, skip);
-    if (this.keys.length === 0) skip(new InvalidArgumentError(`${what} ${NO_KEY}`));
+    const errors: unknown[] = [];
+    this.keys = parseSigningKeys(bytes, what, (error) => errors.push(error));
+    if (this.keys.length + errors.length === 0) errors.push(new InvalidArgumentError(`${what} ${NO_KEY}`));
+    for (const error of errors) skip(error);
   }
 }
 

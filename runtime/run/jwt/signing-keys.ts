@@ -22,8 +22,10 @@ export interface SigningKey {
  * text.
  */
 export function parseSigningKeys(bytes: Uint8Array, what: string, skip: Skip = refuse): readonly SigningKey[] {
-  const text = keyFileText(bytes, what).trim();
-  const jwks = text.startsWith("{") ? jwksOfJson(text, what) : jwksOfPem(text, what, skip);
+  const withComments = keyFileText(bytes, what);
+  if (withComments.includes("PRIVATE KEY-----")) skip(secretIn(what));
+  const text = withComments.replaceAll(/^[ \t]*#.*/gm, "").trim();
+  const jwks = text.startsWith("{") ? jwksOfJson(text, what, skip) : jwksOfPem(text, what, skip);
   const publicJwks = jwks.filter(({ d, k }) => d === undefined && k === undefined);
   if (publicJwks.length < jwks.length) skip(secretIn(what));
   return publicJwks.flatMap((jwk) => signingKeyOf(jwk) ?? []);
@@ -34,7 +36,7 @@ export function secretKey(secret: string): SigningKey {
   return { id: undefined, key, algorithms: ["HS256", "HS384", "HS512"], fingerprint: "the secret" };
 }
 
-function jwksOfJson(text: string, what: string): readonly Jwk[] {
+function jwksOfJson(text: string, what: string, skip: Skip): readonly Jwk[] {
   let json: Readonly<Record<string, unknown>>;
   try {
     json = JSON.parse(text);
@@ -44,13 +46,13 @@ function jwksOfJson(text: string, what: string): readonly Jwk[] {
   if (Array.isArray(json["keys"])) return json["keys"].map(Object);
   if ("kty" in json) return [json];
   const advice = "jwks_uri" in json ? ", but a provider's configuration: give the URL in its jwks_uri" : "";
-  throw new InvalidArgumentError(`${what} is not a JWKS${advice}`);
+  skip(new InvalidArgumentError(`${what} is not a JWKS${advice}`));
+  return [];
 }
 
 function jwksOfPem(text: string, what: string, skip: Skip): readonly Jwk[] {
-  if (text.includes("PRIVATE KEY-----")) skip(secretIn(what));
   const blocks = text.split(/(?=-----BEGIN )/).filter((block) => block.startsWith("-----BEGIN "));
-  if (blocks.length === 0) throw new InvalidArgumentError(`${what} has neither a JWKS nor a public key in PEM`);
+  if (blocks.length === 0) skip(new InvalidArgumentError(`${what} has neither a JWKS nor a public key in PEM`));
   return blocks.flatMap((block, index) => {
     if (block.includes("PRIVATE KEY-----")) return [];
     try {

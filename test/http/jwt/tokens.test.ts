@@ -122,6 +122,9 @@ test("a reload takes a key of a PEM file away from a token that is known, and a 
 test.each([
   ["an empty JWKS", () => '{"keys": []}', 401],
   ["an empty file", () => "", 401],
+  ["an empty object", () => "{}", 401],
+  ["a file with only a comment", () => "# The key has leaked.\n", 401],
+  ["a PEM file whose only BEGIN line is a comment", () => `# ${signer.pem}`, 401],
   ["a JWKS with a secret", () => jwks(rsa).replace("[", '[{"kty": "oct", "k": "AA"},'), 200],
   ["a PEM file with an invalid block", () => `-----BEGIN PUBLIC KEY-----\n${rsa.pem}`, 200],
 ])("a reload of %s takes a removed key away", async (_, textOf, statusOfOther) => {
@@ -132,6 +135,11 @@ test.each([
   writeFileSync(httpJwtKeys, textOf());
   mirror.reload();
   expect([await mirror.statuses(...tokens), mirror.problems()]).toEqual([[401, statusOfOther], ["reload_failed"]]);
+});
+
+test("a key whose BEGIN line is a comment does not count, as in OpenSSL", async () => {
+  const mirror = await startMirror({ httpJwtKeys: fileWith(`${rsa.pem}# ${signer.pem}`) });
+  expect(await mirror.statuses(await signer.sign(), await rsa.sign())).toEqual([401, 200]);
 });
 
 test("a long subject gets a short name that no other subject has", async () => {
