@@ -30,8 +30,13 @@ export function dropsOutput(): boolean {
 
 /** A server that has lost its data may start empty. The next scheduled backup must not destroy the only copy of that data. */
 export async function assertReplaces(out: string, { identity: own }: BackupInfo): Promise<void> {
-  const former = await identityInFile(out);
-  if (former === undefined || former.storeId === own?.storeId) return;
+  const info = await infoInFile(out);
+  // A store gets its id with its first entry, so a backup from before that entry has neither an id nor data.
+  if (info === undefined || info.index === 0) return;
+  const former = info.identity;
+  if (former === undefined)
+    throw new CommandError(`${out} is a backup that names no store. Name another file, or remove it`);
+  if (former.storeId === own?.storeId) return;
   const other = own === undefined || former.service === own.service ? "store" : "service";
   const problem = `${out} is a backup of another ${other} (${describeStore(former)}) than this one (${describeStore(own)})`;
   throw new CommandError(
@@ -39,15 +44,12 @@ export async function assertReplaces(out: string, { identity: own }: BackupInfo)
   );
 }
 
-/**
- * The store that a backup file belongs to; `undefined` if the file is missing or empty, or names no store. Only
- * its beginning is read.
- */
-async function identityInFile(path: string): Promise<BackupInfo["identity"]> {
+/** What the beginning of a backup file says; `undefined` if the file is missing or empty. */
+async function infoInFile(path: string): Promise<BackupInfo | undefined> {
   if (!statSync(path, { throwIfNoEntry: false })?.size) return undefined;
   const { readBackup } = await import("../../runtime/operations/backup/backup-file.ts");
   try {
-    for await (const { info } of readBackup(createReadStream(path))) return info.identity;
+    for await (const { info } of readBackup(createReadStream(path))) return info;
   } catch (cause) {
     const problem = `${path} may be a backup of another store, or other data (${messageOf(cause)})`;
     throw new CommandError(`${problem}. Name another file, or remove it`, { cause });

@@ -1,4 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
+import { gunzipSync } from "node:zlib";
 import { connect } from "hawser/client";
 import type { ServerOptions, StateMachine } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -94,6 +95,18 @@ test("a backup does not replace that of a newer hawser, whose store is unknown",
   writeFileSync(at("b"), newer);
   expect(await backup(admin.address, "--out", at("b"))).toEqual(saying(2, "may be a backup of another store"));
   expect(readFileSync(at("b"))).toEqual(newer);
+});
+
+test("a backup without a store's id is replaced only if it has no entry", async () => {
+  const { at, backup } = operator();
+  const old = gunzipSync(readFileSync("test/released/fixtures/8c7fee1/stock-backup/backup.gz"));
+  writeFileSync(at("old"), old);
+  const [unused, used] = [await serve({ operatorToken }), await start(at("data"), "bank")];
+  for (const { admin } of [unused, used]) {
+    expect(await backup(admin.address, "--out", at("old"))).toEqual(saying(2, "names no store"));
+    expect((await backup(admin.address, "--out", at("b"))).code).toBe(0);
+  }
+  expect(readFileSync(at("old"))).toEqual(old);
 });
 
 test("a backup replaces that of its own service or an empty file, and no other file", async () => {
