@@ -113,6 +113,8 @@ func TestFailingHandlersCostOnlyTheirCalls(t *testing.T) {
 			return (*net.OpError)(nil)
 		case "wrapped nil pointer":
 			return fmt.Errorf("wrapped: %w", error((*net.OpError)(nil)))
+		case "wrapped nil WireError":
+			return fmt.Errorf("wrapped: %w", error((*mixed.WireError)(nil)))
 		}
 		return nil
 	}}
@@ -123,7 +125,7 @@ func TestFailingHandlersCostOnlyTheirCalls(t *testing.T) {
 		expectFailure(t, err, mixed.CallHandlerFailed, mixed.CallUnknown)
 		expectEqual(t, receive(t, reported), mixed.CallPeerHandler)
 	}
-	for _, name := range []string{"panic", "exit", "error", "nil pointer", "wrapped nil pointer"} {
+	for _, name := range []string{"panic", "exit", "error", "nil pointer", "wrapped nil pointer", "wrapped nil WireError"} {
 		expectHandlerFailure(errorOf(client.Size(t.Context(), &mixed.Size{Name: name})))
 		var last error
 		for _, last = range client.Get(t.Context(), &mixed.Get{Name: name}) {

@@ -210,7 +210,7 @@ func (s *callSession) failHandler(r *callRequest, cause error) {
 		what = r.name
 	}
 	why := ""
-	if refused, isWire := errors.AsType[*WireError](cause); isWire && refused.Code == CodeNotInVersion {
+	if refused, _ := errors.AsType[*WireError](cause); refused != nil && refused.Code == CodeNotInVersion {
 		why = ", because the caller's version cannot carry its answer. Give a new field ignorable: true and a new enum value olderAs, or check CallVersionOf(ctx)"
 	}
 	problem := callProblem(CallPeerHandler, cause, "%s failed%s", what, why)
