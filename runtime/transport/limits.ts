@@ -12,7 +12,7 @@ export class TransportLimits {
    */
   readonly answerFrameBytesMax: number = 64 * MiB;
   /**
-   * Bytes of frames that have arrived in part, on all connections to the servers of a process. Beyond this limit the
+   * @internal Bytes of frames that have arrived in part, on all connections to the servers of a process. Beyond this limit the
    * connections with the oldest of these frames are closed.
    */
   readonly unfinishedFramesBytesMax: number = 256 * MiB;

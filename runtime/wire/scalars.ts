@@ -58,7 +58,7 @@ function isExcused(value: unknown, isStated: boolean | undefined): boolean {
 }
 
 /**
- * Lets the codecs that `run` calls accept NaN and infinities, which a service may have stored before its field refused them.
+ * @internal Lets the codecs that `run` calls accept NaN and infinities, which a service may have stored before its field refused them.
  * With `unstated`, the fields that say `finite: true` still refuse them.
  */
 export function withNonFinite<Result>(run: () => Result, fields: "all" | "unstated" = "all"): Result {

@@ -100,7 +100,7 @@ export class Slab implements Target, WrittenFrame {
     return fromFrameStart(error, this.used);
   }
 
-  /** Whether this slab is free, and still covers all of `bytes`, whose memory may have grown or been transferred. */
+  /** @internal Whether this slab is free, and still covers all of `bytes`, whose memory may have grown or been transferred. */
   canWriteTo(bytes: Uint8Array): boolean {
     return !this.isOpen && this.bytes === bytes && this.#size === bytes.length;
   }

@@ -125,7 +125,7 @@ export function writeLongString(target: Target, start: number, value: string, pa
 }
 
 /**
- * Writes a text, and returns where it ends. One that is too long for its fixed size can reach beyond the memory, where the platform
+ * @internal Writes a text, and returns where it ends. One that is too long for its fixed size can reach beyond the memory, where the platform
  * stops before a character. The result is then its true end, so that its length gets it refused.
  */
 export function putUtf8(bytes: Uint8Array, at: number, text: string): number {

@@ -122,7 +122,7 @@ export interface ConsensusEngine {
   /** @internal The directory of a store on this machine. */
   readonly directory?: string | undefined;
   /**
-   * Whether a leader has shown activity since this member's start. Only an engine that honours `Application.mayLead` has
+   * @internal Whether a leader has shown activity since this member's start. Only an engine that honours `Application.mayLead` has
    * this property, because the server concludes that the cluster serves.
    */
   readonly hasHeardLeader?: boolean | undefined;
@@ -240,7 +240,7 @@ export interface Application {
    */
   readonly firstPayload?: Uint8Array | undefined;
   /**
-   * If given, the server does not act as a leader until this promise has resolved, so a member of a cluster should not claim the
+   * @internal If given, the server does not act as a leader until this promise has resolved, so a member of a cluster should not claim the
    * leadership before. `start` must not wait for it. It never rejects.
    */
   readonly mayLead?: Promise<void> | undefined;
