@@ -47,10 +47,10 @@ jobs:
 const codec = built.clientCodec();
 const write = { type: "Write", data: Uint8Array.of(1, 2, 3) };
 
-function notes(Write: (command: Untyped, context: Untyped) => object) {
+function notes(Write: (command: Untyped, context: Untyped) => object, more = {}) {
   const Read = (_: unknown, { tables }: Untyped) => ({ type: "ReadResult", notes: tables.notes.range() });
   const handlers = { commands: { Write }, queries: { Read }, timers: { ring() {} }, jobs: { Task: { done() {} } } };
-  return service(built.definition, handlers as never);
+  return service(built.definition, { ...handlers, ...more } as never);
 }
 
 const answer = (text = "") => ({ type: "WriteResult", text });
@@ -72,6 +72,22 @@ test.each<[string, (context: Untyped, text: string, count: number) => object | u
   await using client = await connect({ members: { a: server.address }, codec });
   for (let call = 0; call < 3; call++)
     await expect(client.submit(write)).rejects.toThrow(`commands.Write ${TWO_RESULTS}`);
+  expect(await client.query({ type: "Read" })).toMatchObject({ notes: [] });
+});
+
+test("a handler in changed is checked although its command has passed without it", async () => {
+  const draw = filledPool();
+  const Write = ({ data }: Untyped, { tables, timers, atUnixMs }: Untyped) => {
+    if (data.length === 0) timers.ring.set("later", atUnixMs + 86_400_000);
+    else tables.notes.put({ id: 1, text: "" });
+    return answer();
+  };
+  const changed = { notes: (_: unknown, { jobs }: Untyped) => void jobs.add({ type: "Task", text: draw() }) };
+  const member = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine() };
+  await using server = await startServer({ ...member, stateMachine: notes(Write, { changed }), onReport() {} });
+  await using client = await connect({ members: { a: server.address }, codec });
+  await client.submit({ ...write, data: new Uint8Array() });
+  await expect(client.submit(write)).rejects.toThrow(`changed.notes ${TWO_RESULTS}`);
   expect(await client.query({ type: "Read" })).toMatchObject({ notes: [] });
 });
 

@@ -170,7 +170,8 @@ class TableService<Types extends ServiceTypes> implements Service<Types> {
     let outcome: CallOutcome = "threw";
     let toRepeat: Effects | undefined;
     const handler = this.#functions.commands.get(command.type);
-    const isChecked = handler?.isRepeatable === true;
+    // Any call of a command can be the first that reaches a handler `changed`.
+    const isChecked = handler?.isRepeatable === true && calls.code.handlers.changed === undefined;
     // The command's bytes are views, which the handler may change before it runs a second time.
     const unchanged = isChecked ? bytes : new Uint8Array(bytes);
     calls.begin(context, schemaVersion, isChecked);

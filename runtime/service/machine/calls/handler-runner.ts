@@ -15,7 +15,7 @@ import { RunningCall } from "./running-call.ts";
 export class HandlerRunner {
   /** The budget that the handlers `changed` of the running transaction count against. Without one, each has its own. */
   causing: Allowance | undefined;
-  /** The handler of the running transaction's command or event, unless it is known to be repeatable. */
+  /** The first handler of the running transaction that is not known to be repeatable. */
   unchecked: Handler | undefined;
   /** The context of the call in the log to which a conversion belongs. */
   applying: ApplyContext | undefined;
@@ -128,7 +128,10 @@ export class HandlerRunner {
 
   #allowanceOf(handler: Handler): Allowance {
     const { kind, path, budget } = handler;
-    if (kind === "changed" && this.causing !== undefined) return this.causing;
+    if (kind === "changed" && this.causing !== undefined) {
+      if (!handler.isRepeatable) this.unchecked ??= handler;
+      return this.causing;
+    }
     const allowance = new Allowance(path, budget);
     // The changes of a migration are followed for a whole batch, whose size its author does not choose.
     if (kind !== "command" && kind !== "timer" && kind !== "jobResult" && kind !== "session") return allowance;
