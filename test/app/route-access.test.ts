@@ -76,6 +76,44 @@ test("a user who is revoked while its body arrives does not reach the route", as
   expect([status, ran]).toEqual([401, []]);
 });
 
+test.each(["revoked", "banned"])("a streamed answer breaks off when its user is %s", async (loss) => {
+  const revoked = new Set<string>();
+  const streams: { signal: AbortSignal; send(): void }[] = [];
+  const { url, server, connect, logged } = await start({
+    user: ({ token }) => (token && !revoked.has(token) ? { name: token, claims: { role: "User" } } : undefined),
+    routes: {
+      "users /events"({ signal }) {
+        const start = (controller: ReadableStreamDefaultController) =>
+          streams.push({ signal, send: () => controller.enqueue(Uint8Array.of(7)) });
+        return new Response(new ReadableStream({ start }));
+      },
+    },
+  });
+  const open = async (name: string) =>
+    (await fetch(`${url}/events`, { headers: { authorization: `Bearer ${name}` } })).body?.getReader();
+  const [ofAnn, ofBob] = [await open("ann"), await open("bob")];
+  if (loss === "banned") await (await connect("bob")).ban({ owner: "user ann", isOn: true });
+  else revoked.add("ann");
+  await server.reviewCallers();
+  expect(streams.map(({ signal }) => signal.aborted)).toEqual([true, false]);
+  await expect(ofAnn?.read()).rejects.toThrow("terminated");
+  streams[1]?.send();
+  expect([(await ofBob?.read())?.value, logged("requestFailed")]).toEqual([Uint8Array.of(7), []]);
+  await ofBob?.cancel();
+});
+
+test("a route that takes its own caller's access away still answers", async () => {
+  const { url } = await start({
+    routes: {
+      "users POST /leave": async (request) =>
+        Response.json(await (await asCaller(request)).ban({ owner: "user ann", isOn: true })),
+    },
+  });
+  const leave = () => fetch(`${url}/leave`, { method: "POST", headers: ANN });
+  expect(await (await leave()).json()).toHaveProperty("type");
+  expect((await leave()).status).toBe(403);
+});
+
 test("a route that does not say refuses the start of a service with rules, and its test", async () => {
   const app: AppOptions = { runAs: { role: "System" }, routes: { "POST /hook": () => new Response() } };
   const advice = /write "users POST .hook" if .* or "public POST .hook"/;

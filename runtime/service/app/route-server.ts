@@ -5,6 +5,7 @@ import { accountKey } from "../../protocol/server/client-accounts.ts";
 import { InvalidArgumentError, isRequestError, isSessionError } from "../../protocol/shared/errors.ts";
 import { addressOf } from "../../security/access/visitor.ts";
 import type { Server } from "../../server/server.ts";
+import { inNextTurn } from "../../shared/shell/next-turn.ts";
 import { abortControllerIn, inOrigin } from "../../shared/shell/origins.ts";
 import { loggedError } from "../../shared/telemetry/logged-errors.ts";
 import type { Logger } from "../../shared/telemetry/logging.ts";
@@ -25,6 +26,7 @@ import {
   wasPostponed,
 } from "../http/problem.ts";
 import { headersForPage } from "../http/requests/cross-origin.ts";
+import { RequestLifetime } from "../http/requests/request-lifetime.ts";
 import type { ObservedRequest, RequestObserver } from "../http/requests/request-observer.ts";
 import { senderCalls } from "./api-sender.ts";
 import type { AppClients } from "./app-clients.ts";
@@ -81,6 +83,7 @@ export class RouteServer {
     observed.address = address;
     let failure: Problem | undefined;
     let heldBytes = 0;
+    const sending = new RequestLifetime();
     const admit = () => admitSender(api, route, incoming, observed);
     try {
       // The check comes first, so that the server holds no body of a sender whom it refuses.
@@ -102,6 +105,7 @@ export class RouteServer {
       const run = () => inOrigin(routeOrigin, () => route.answer(request, clients.addClient({ address })));
       const running = observed.span?.activate?.(run) ?? run();
       const answer = await this.#inTime(route, running, abort);
+      if (admitted !== undefined) abortAtLostAccess(admitted, sending, abort);
       // Reading the body runs more of the route's code.
       await inOrigin(routeOrigin, () => sendResponse(answer, response, signal));
       // Nobody reads the body of an answer to HEAD. A router such as Hono drops it, and its source would run for ever.
@@ -119,6 +123,7 @@ export class RouteServer {
         sendProblem(failure, response);
       }
     } finally {
+      sending.end();
       observer.end(observed, failure?.reply ?? { status: response.statusCode, headers: {} });
       this.#count(sender, -heldBytes);
     }
@@ -195,6 +200,15 @@ function admitSender(
   // Any site can make a browser send its cookies to a public route.
   const { cookie, ...headers } = incoming.headers;
   return api.admitSender({ ...incoming, headers }, observed);
+}
+
+/**
+ * A streamed answer can last for ever, so it must end like a watch. The checks begin in the next turn, when an answer from
+ * memory has been sent. Otherwise a route that logs its own caller out could not say so.
+ */
+function abortAtLostAccess(sender: AdmittedSender, sending: RequestLifetime, abort: AbortController): void {
+  sending.whenOver(() => sending.refusal === undefined || abort.abort());
+  inNextTurn(() => sender.keep(sending));
 }
 
 /** The body is read before its route runs, so that no route acts on a request that is too long or cut short. */

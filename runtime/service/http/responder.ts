@@ -195,7 +195,8 @@ export class Responder {
       this.#allowances.charge(caller, bodyBytes);
     };
     const call = callsAs({ visitor, caller }, incoming, request.span?.context, this.#basePath, this.answer.bind(this));
-    return { call, confirm: (bodyBytes) => confirm(bodyBytes).catch(refuse) };
+    const keep = (lifetime: RequestLifetime) => this.#callers.keep(visitor, caller, undefined, lifetime);
+    return { call, keep, confirm: (bodyBytes) => confirm(bodyBytes).catch(refuse) };
   }
 
   /** Tells a caller of an older version which one is active. */

@@ -5,6 +5,7 @@ import type { Answered, Incoming } from "../exchange.ts";
 import type { Problem } from "../problem.ts";
 import { withCommonHeaders } from "../requests/cross-origin.ts";
 import { mediaTypes } from "../requests/headers.ts";
+import type { RequestLifetime } from "../requests/request-lifetime.ts";
 import { formatTraceparent } from "../requests/traceparent.ts";
 
 /** A command or query that one of the program's routes makes as its caller. */
@@ -42,6 +43,8 @@ export interface AdmittedSender {
    * admission. Rejects with a `Problem`.
    */
   confirm(bodyBytes: number): Promise<void>;
+  /** Ends `lifetime` with a refusal when the sender loses access or its token expires, as it would end a watch. */
+  keep(lifetime: RequestLifetime): void;
 }
 
 /**
