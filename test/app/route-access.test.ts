@@ -102,6 +102,20 @@ test.each(["revoked", "banned"])("a streamed answer breaks off when its user is 
   await ofBob?.cancel();
 });
 
+test("a download of a stated length goes on when its user loses access", async () => {
+  let isRevoked = false;
+  const source = new TransformStream();
+  const { url, server } = await start({
+    user: () => (isRevoked ? undefined : { name: "ann", claims: { role: "User" } }),
+    routes: { "users /file": () => new Response(source.readable, { headers: { "content-length": "2" } }) },
+  });
+  const download = await fetch(`${url}/file`, { headers: ANN });
+  isRevoked = true;
+  await server.reviewCallers();
+  void new Response("ok").body?.pipeTo(source.writable);
+  expect(await download.text()).toBe("ok");
+});
+
 test("a route that takes its own caller's access away still answers", async () => {
   const { url } = await start({
     routes: {

@@ -105,7 +105,8 @@ export class RouteServer {
       const run = () => inOrigin(routeOrigin, () => route.answer(request, clients.addClient({ address })));
       const running = observed.span?.activate?.(run) ?? run();
       const answer = await this.#inTime(route, running, abort);
-      if (admitted !== undefined) abortAtLostAccess(admitted, sending, abort);
+      // A download ends by itself, and must not fail because a token of a few minutes expires in its middle.
+      if (admitted && !answer.headers.has("content-length")) abortAtLostAccess(admitted, sending, abort);
       // Reading the body runs more of the route's code.
       await inOrigin(routeOrigin, () => sendResponse(answer, response, signal));
       // Nobody reads the body of an answer to HEAD. A router such as Hono drops it, and its source would run for ever.
