@@ -7,7 +7,7 @@ import { duration } from "../shared/shell/check-options.ts";
 import { atEndOfTurn, inMicrotask, inNextTurn } from "../shared/shell/next-turn.ts";
 import type { CallOutcome, WatchedCall } from "./client-telemetry.ts";
 import { decodedAnswer, encoded, nameOf } from "./codec.ts";
-import { type CheckedConnectOptions, callback, type SubmitOptions, shortText } from "./options.ts";
+import { type CheckedConnectOptions, callback, checkSubmitOptions, type SubmitOptions, shortText } from "./options.ts";
 import { onAbort } from "./signals.ts";
 
 /** Callbacks through which `Calls` reports to its client. */
@@ -71,6 +71,7 @@ export class Calls {
     let call: Call;
     let promise: Promise<unknown>;
     try {
+      if (options !== undefined && type === "submit" && ofGateway === undefined) checkSubmitOptions(options);
       const { codec, requestTimeoutMs } = this.#options;
       const payload =
         type === "submit" ? encoded(codec.command, value, "command") : encoded(codec.query, value, "query");

@@ -275,6 +275,11 @@ export function shortText(name: string, value: string | undefined, bytesMin: 0 |
   );
 }
 
+/** Refuses unknown options, because a misspelt `idempotencyKey` would let each retry apply the command again. */
+export function checkSubmitOptions(options: SubmitOptions): void {
+  checkKeys(options, SUBMIT_KEYS, "the options of a command");
+}
+
 function members(value: ConnectOptions["members"], transport: Transport): readonly Member[] {
   if (typeof value !== "object" || value === null || Object.keys(value).length === 0) {
     throw wrongOption(
@@ -329,6 +334,15 @@ function capabilities(value: ConnectOptions["capabilities"], offer: ClientOffer)
 }
 
 const SHORT_TEXT_BYTES_MAX = 255;
+
+const SUBMIT_KEYS: readonly (keyof SubmitOptions)[] = [
+  "idempotencyKey",
+  "signal",
+  "timeoutMs",
+  "onCommitted",
+  "onShown",
+  "caller",
+];
 
 const KEYS: readonly (keyof ConnectOptions | keyof WorkerOptions)[] = [
   "members",

@@ -38,6 +38,16 @@ test("the rules apply, and the test gets their errors", async () => {
   await expect(app.fetch("/")).rejects.toMatchObject({ code: "ERR_FORBIDDEN" });
 });
 
+test("a misspelt option of a command fails the test", async () => {
+  const options = { key: "event 1", timeoutMs: 60_000 };
+  const { app } = await begin({
+    routes: {
+      "public /": async (_, { client }) => Response.json(await client.ban({ owner: "", isOn: true }, options)),
+    },
+  });
+  await expect(app.fetch("/")).rejects.toThrow('there is no option "key"');
+});
+
 test("a result that no server would take fails the test", async () => {
   const { app } = await begin({ jobs: { Deliver: () => ({ receipt: "x".repeat(2 ** 21) }) } });
   await app.fetch("/send?a");

@@ -56,6 +56,20 @@ test.each(["", "x".repeat(256), "ü".repeat(128), "\ud800", 7, null])(
   },
 );
 
+test.each<[unknown, string]>([
+  ["event 1", "must be an object, not string"],
+  [{ key: "event 1", timeoutMs: 60_000 }, 'there is no option "key"; known are idempotencyKey'],
+])("a command with the options %j is not sent without its key", async (options, problem) => {
+  const { open, machine } = await openWorkshop();
+  const client = await open();
+  await expect(client.submit(add, options as never)).rejects.toMatchObject({
+    code: "ERR_INVALID_ARGUMENT",
+    message: expect.stringContaining(problem),
+  });
+  await client.submit(add);
+  expect(machine.count).toBe(1);
+});
+
 test("a cluster without room for keys says so, and still repeats answers", async () => {
   const { idempotencyKeysBytesMax } = limits;
   onTestFinished(() => void Object.assign(limits, { idempotencyKeysBytesMax }));

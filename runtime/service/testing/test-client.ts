@@ -1,5 +1,5 @@
 import type { ClientCodec } from "../../client/codec.ts";
-import type { CallOptions, SubmitOptions, WatchOptions } from "../../client/options.ts";
+import { type CallOptions, checkSubmitOptions, type SubmitOptions, type WatchOptions } from "../../client/options.ts";
 import { methodsOf, type ServiceCalls } from "../../client/service-client.ts";
 import { onAbort } from "../../client/signals.ts";
 import { RequestError } from "../../protocol/shared/errors.ts";
@@ -8,7 +8,9 @@ import type { Session } from "./test-session.ts";
 /** Gives a session of a test the methods of a generated client. */
 export function testClient(session: Session, calls: ServiceCalls<ClientCodec>): object {
   const verbs = {
-    async submit(command: unknown, { idempotencyKey, signal, onCommitted }: SubmitOptions = {}) {
+    async submit(command: unknown, options: SubmitOptions = {}) {
+      checkSubmitOptions(options);
+      const { idempotencyKey, signal, onCommitted } = options;
       if (onCommitted !== undefined) needsServer("onCommitted")();
       checkSignal(signal);
       return session.submit(command, { idempotencyKey });
