@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { root } from "../support/run-program.ts";
 import { Project, type Untyped } from "../support/short-project.ts";
 import { deployed } from "./deployed.ts";
-import { tracker } from "./tracker.ts";
+import { handlers, tracker } from "./tracker.ts";
 
 const MIGRATION = ["jobs:", "migrations: { shout: issues }\n\njobs:"];
 const LOCK = "schema.lock.json";
@@ -59,6 +59,30 @@ test("check and the server refuse a merged migration, which runs once the advice
   expect(await project.release()).toContain("Release 3");
   await deploy(await project.build(), { migrations });
   expect((await old.list()).issues).toMatchObject([{ title: "FIRST" }]);
+});
+
+test("a store refuses another branch whose callers would misread a stored answer", async () => {
+  const { project, deploy, connect } = await deployed();
+  const remind = (field: string) => [
+    "Remind: { args: { id: id } }",
+    `Remind: { args: { id: id }, returns: { ${field}: int? } }`,
+  ];
+  const answering = (answer: object) => ({ commands: { ...handlers.commands, Remind: () => answer } });
+  const first = ["schema.yaml", HISTORY, LOCK].map((file) => [project.read(file), file] as const);
+  await project.edit(...remind("fee")).release();
+  const withFee = await project.build();
+  await deploy(withFee, answering({ fee: 5 }));
+  const client = await connect(withFee);
+  const send = () => client.remind({ id: 1 }, { idempotencyKey: "once" });
+  expect(await send()).toMatchObject({ fee: 5 });
+
+  for (const [text, file] of first) project.write(text, file);
+  await project.edit(...remind("tip")).release();
+  await expect(deploy(await project.build(), answering({ tip: 7 }))).rejects.toThrow(
+    /release 2 has changed an answer \(fee is stored where this code reads tip\).*hawser recover/,
+  );
+  await deploy(withFee, answering({ fee: 6 }));
+  expect(await send()).toMatchObject({ fee: 5 });
 });
 
 test.each([

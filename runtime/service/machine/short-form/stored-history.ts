@@ -75,8 +75,20 @@ export class StoredHistory {
     return [
       ...compareRecords(was ?? {}, is ?? {}),
       ...recorded.filter(({ kind }) => kind === "change" || (kind === "meaning" && isFinal)),
+      ...(isFinal ? misreadAnswers(stored.records.get(release), own.records.get(release)) : []),
     ];
   }
+}
+
+/**
+ * Rows, jobs and commands are checked when they are loaded. Keys and sessions store answers, which go to their callers
+ * unread, so only the records can show that a caller would misread one.
+ */
+function misreadAnswers(stored: ReleaseRecord | undefined, own: ReleaseRecord | undefined): readonly Difference[] {
+  const answers = own?.layouts.filter(({ kind }) => kind === "result") ?? [];
+  const shared = stored?.layouts.filter(({ kind, id }) => kind === "result" && answers.some((one) => one.id === id));
+  // A record keeps the names of its time, so no rename can explain another name.
+  return compareRecords({ layouts: shared ?? [] }, { layouts: answers }, []).filter(({ kind }) => kind === "bytes");
 }
 
 interface Side {
@@ -95,5 +107,6 @@ function describedIn({ history, records }: Side, layout: RecordedLayout, release
 }
 
 function wordingOf(release: number, kind: Difference["kind"], text: string): string {
-  return kind === "change" ? `release ${release} ${text}` : `release ${release} has changed a type or a unit (${text})`;
+  if (kind === "change") return `release ${release} ${text}`;
+  return `release ${release} has changed ${kind === "bytes" ? "an answer" : "a type or a unit"} (${text})`;
 }
