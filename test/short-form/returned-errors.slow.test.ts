@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { runInNewContext } from "node:vm";
 import { startServer } from "hawser/server";
 import { lmdbEngine } from "hawser/server/lmdb";
@@ -57,4 +58,50 @@ test.each([
   await client.send();
   await expect.poll(() => ends[0]).toBeDefined();
   expect(ends[0]).toContain("Mail returned an error");
+});
+
+test.each<[string, (jobs: Untyped) => unknown]>([
+  ["a delay in the place of a job's options", (jobs) => jobs.add({ type: "Mail" }, 60_000)],
+  ["a time in that place", (jobs) => jobs.add({ type: "Mail" }, new Date(0))],
+  ["a text as the id of a job", (jobs) => jobs.cancel(String(jobs.add({ type: "Mail" })))],
+  ["an error that a handler in changed returns", () => new Error("over the limit")],
+])("%s fails its command, except in format 5", async (_, act) => {
+  const build = await new Project(`${schema}jobs: { Mail: {} }\n`).build();
+  for (const logFormatMax of [5, undefined] as const) {
+    const stateMachine = build.service({
+      commands: { Pay: ({ id }: Untyped, { tables }: Untyped) => void tables.payments.put({ id }) },
+      changed: { payments: (_: unknown, { jobs }: Untyped) => act(jobs) },
+      jobs: { Mail: { done() {} } },
+    });
+    const member = { memberId: "a", address: "tcp://127.0.0.1:0", engine: memoryEngine(), onReport() {} };
+    await using server = await startServer({ ...member, stateMachine, logFormatMax });
+    const client = await build.connect(server.address);
+    onTestFinished(() => client.$client.disconnect());
+    if (logFormatMax === 5) await client.pay({ id: 1 });
+    else await expect(client.pay({ id: 1 })).rejects.toThrow("the service has a bug");
+    expect([...(server.inspect()?.rows("payments") ?? [])]).toEqual(logFormatMax === 5 ? [{ id: 1 }] : []);
+  }
+});
+
+test("a handler done that returns an error changes nothing", async () => {
+  const build = await new Project(`${schema}jobs: { Mail: {} }\n`).build();
+  const done = (_: unknown, __: unknown, { tables }: Untyped) => Pay({ id: 1 }, { tables });
+  const stateMachine = build.service({
+    commands: { Pay: (_: unknown, { jobs }: Untyped) => void jobs.add({ type: "Mail" }) },
+    jobs: { Mail: { done } },
+  });
+  const reports: string[] = [];
+  const onReport = (report: unknown) => void reports.push(inspect(report));
+  await using server = await startServer({
+    memberId: "a",
+    address: "tcp://127.0.0.1:0",
+    engine: memoryEngine(),
+    stateMachine,
+    onReport,
+  });
+  const client = await build.connect(server.address, { jobs: { Mail() {} } });
+  onTestFinished(() => client.$client.disconnect());
+  await client.pay({ id: 1 });
+  await expect.poll(() => reports.join()).toContain("jobs.Mail.done returned an error");
+  expect([...(server.inspect()?.rows("payments") ?? [])]).toEqual([]);
 });

@@ -2,10 +2,13 @@ import { refusePromise } from "../../../protocol/replicated/application-bytes.ts
 import type { CallOutcome, HandlerKind } from "../../../protocol/replicated/call-watcher.ts";
 import type { ApplyContext } from "../../../protocol/replicated/state-machine.ts";
 import type { WithSystemCalls } from "../../../protocol/replicated/system-calls.ts";
+import { isError } from "../../../protocol/shared/errors.ts";
 import { awaitsUpgradeError } from "../../../protocol/shared/locked-tables.ts";
+import { ownError } from "../../../protocol/shared/own-errors.ts";
 import { currentOrigin, enterOrigin } from "../../../shared/shell/origins.ts";
 import { observePlatform } from "../../../shared/shell/platform.ts";
 import { setTraps } from "../../../shared/shell/traps.ts";
+import { hasFormerRules } from "../../../wire/stored-rules.ts";
 import type { Database } from "../tables/database.ts";
 import { Allowance } from "./budget.ts";
 import type { Handler, HandlerTable } from "./handler-table.ts";
@@ -68,6 +71,8 @@ export class HandlerRunner {
           : supervisor.run({ handler, logged, isDryRun: logged !== context, run, holder, args });
       refusePromise(result, NOUNS[handler.kind] ?? "a handler");
       if (call.fault !== undefined) throw call.fault;
+      if (WITHOUT_RESULT.has(handler.kind) && isError(result) && !hasFormerRules())
+        throw ownError(new TypeError(`${handler.path} returned an error: throw it`));
       hasThrown = false;
       return result;
     } catch (error) {
@@ -155,3 +160,6 @@ function refuseInRollback({ kind }: Handler, { system }: ApplyContext & Partial<
 }
 
 const NOUNS: Readonly<Partial<Record<HandlerKind, string>>> = { rule: "a rule", migration: "a migration" };
+
+/** Nothing reads what these return, so an error there would pass for a success. */
+const WITHOUT_RESULT: ReadonlySet<HandlerKind> = new Set(["timer", "jobResult", "session", "changed"]);

@@ -4,6 +4,7 @@ import type { ApplyContext, WorkContext, WorkId, WorkOptions } from "../../../pr
 import { type SystemCalls, systemCallsOf } from "../../../protocol/replicated/system-calls.ts";
 import { ownError } from "../../../protocol/shared/own-errors.ts";
 import { checkKeys, flag } from "../../../shared/shell/check-options.ts";
+import { hasFormerRules } from "../../../wire/stored-rules.ts";
 import { type Random, RandomStreams, randomOf } from "../calls/random.ts";
 import { existsIn, type Message, type TimerDefinition } from "../definition.ts";
 import { ignoresCancelOptions } from "../old-formats/former-rules.ts";
@@ -176,6 +177,9 @@ export class ServiceActions implements Actions {
   }
 
   #openJob(workId: WorkId): WorkId {
+    // An id in another type would find no job, which then runs although it was cancelled.
+    if ((typeof workId === "string" || typeof workId === "bigint") && !hasFormerRules())
+      throw ownError(new TypeError(`the id of a job must be a number, not a ${typeof workId}`));
     if (Number.isSafeInteger(workId)) this.#rules.waiting.checkOpen(jobTimer(workId), "job");
     return workId;
   }
@@ -230,6 +234,9 @@ export class ServiceActions implements Actions {
       limit = "workPendingBytesMax";
       return payload;
     };
+    // A delay or a time in the place of the options would be ignored.
+    if (options !== undefined && Object.prototype.toString.call(options) !== "[object Object]" && !hasFormerRules())
+      throw ownError(new TypeError("the options of a job must be an object, such as { delayMs: 1000 }"));
     const given = options === undefined ? usual : overridden(usual, options);
     const capability = code.jobNames.capability(job.type);
     const workId = jobsOf(context).add(capability, payloadOf, given);
