@@ -88,9 +88,9 @@ class VersionForms {
       case "since":
         return this.of(this.#version >= layout[1] ? layout[2] : (layout[3] ?? ["ignored"]), typeName);
       case "absent":
-        return absent(layout[1] ?? noValue);
+        return { ...absent(layout[1] ?? noValue), isOmitted: !layout[1] };
       case "ignored":
-        return { ...small.ignored(layout[1] ?? noValue), isOmitted: true };
+        return { ...small.ignored(layout[1] ?? noValue), isOmitted: !layout[1] };
       case "optional":
         return small.optional(this.of(layout[1]));
       case "text":
@@ -162,7 +162,6 @@ function noValue(): undefined {
 
 function absent(makeDefault: () => unknown): Form {
   return {
-    isOmitted: true,
     read: makeDefault,
     write(frame, value) {
       if (value !== undefined && !isEqual(value, makeDefault())) throw notInVersion("", frame.at, value, frame.version);

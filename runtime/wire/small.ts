@@ -22,7 +22,7 @@ export interface Form<Value> {
   read(frame: Frame): Value;
   write(frame: Frame, value: Value): void;
   /** Whether a field of this form is left out if it has no value. */
-  readonly isOmitted?: true;
+  readonly isOmitted?: boolean;
 }
 
 type Fields = Readonly<Record<string, Form<unknown>>>;

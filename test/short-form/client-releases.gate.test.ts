@@ -49,6 +49,7 @@ test("all kinds of change", async () => {
     .release();
   await project.edit("  Old: { args: { data: bytes } }\n", "", "  Print: { args: { text: string } }\n", "").release();
   await project.edit(", at: time?", "", "queries:", "queries:\n  New: { returns: { data: bytes } }").release();
+  await project.edit("price: number", "price: number, shelf: u8?").release();
   const folder = await expectSameAsCodec(project);
   const { command } = (await import(join(folder, "client-codec.ts"))).clientCodec(3);
   const item = { id: 1, title: "a", status: "Open", stock: 1, price: 1 };

@@ -129,10 +129,11 @@ ${types.map((line) => `    ${line},\n`).join("")}  },
     return history;
   }
 
-  #part({ step, default: preset, isIgnorable }: Part, version: VersionModel): string {
+  #part({ step, default: preset, isIgnorable, isAbsentElsewhere }: Part, version: VersionModel): string {
     if (step.kind !== "lacking") return this.#step(step, version);
     const kind = isIgnorable ? "ignored" : "absent";
-    if (preset === undefined) return `["${kind}"]`;
+    // Without a function, the decoded record lacks the property.
+    if (preset === undefined) return isAbsentElsewhere ? `["${kind}"]` : `["${kind}", () => undefined]`;
     const shapes = shapesOf(this.#model.all);
     return `["${kind}", () => (${decodedText(literalOf(preset, shapes.of(step), shapes))})]`;
   }
