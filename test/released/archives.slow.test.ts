@@ -5,7 +5,7 @@ import type { Chain, LogFile } from "../../runtime/operations/archive/names.ts";
 import { breaksIn } from "../../runtime/operations/archive/old-formats/restore-entries.ts";
 import { readTree } from "../../runtime/operations/archive/read-tree.ts";
 import { withIntactFiles } from "../../runtime/operations/archive/restore-run.ts";
-import { ArchiveModel } from "../support/archive-model.ts";
+import { ArchiveModel, type Entry } from "../support/archive-model.ts";
 import { tries } from "../support/effort.ts";
 import { describeWithReleasedSources, release020, release030, release040 } from "../support/released-code.ts";
 import { anySeed } from "../support/seed.ts";
@@ -94,9 +94,13 @@ function archiveTests(sources: () => string, planner?: "with origins"): void {
         for (const [path] of origins) model.files.delete(path);
         for (const wanted of wishesFor(model)) {
           const right = await stateOf(model, async () => planRestore(recorded, wanted));
-          const [released, guessed] = [await releasedState(model, wanted), await todaysState(model, wanted)];
-          const allowed =
-            right !== undefined && released === right ? [right] : [right, truthAt(model, wanted), released, undefined];
+          const released = await releasedState(model, wanted);
+          const isDue = right !== undefined && released === right;
+          // Only an origin may have shown that the service was idle after its last entry, and 0.2.0 did not ask.
+          const isPast = ({ atUnixMs }: Entry) => atUnixMs < (wanted.atUnixMs ?? 0);
+          const acceptsEnd = isDue && model.uploads.every(({ entries }) => entries.every(isPast));
+          const guessed = await todaysState(model, { ...wanted, acceptsEnd });
+          const allowed = isDue ? [right] : [right, truthAt(model, wanted), released, undefined];
           expect(allowed, model.describe(wanted)).toContain(guessed);
         }
         for (const [path, bytes] of origins) model.files.set(path, bytes);

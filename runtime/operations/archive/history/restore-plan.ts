@@ -86,7 +86,7 @@ function entryOf({ nodes, live }: HistoryTree, wanted: Wanted): Position | undef
     return live[0]?.end;
   }
   if (wanted.epoch !== undefined) return { epoch: wanted.epoch, index };
-  const holders = nodes.flatMap(({ snapshot, logs }): readonly Position[] =>
+  const holders = nodes.flatMap(({ snapshot, logs }): readonly (Position & { readonly firstIndex?: number })[] =>
     snapshot?.index === index ? [snapshot] : logs.filter((log) => log.firstIndex <= index && index <= log.index),
   );
   if (holders.length === 0) throw noSuchState();
@@ -94,18 +94,22 @@ function entryOf({ nodes, live }: HistoryTree, wanted: Wanted): Position | undef
   const hasSkipped = ({ firstIndex, nodes: own }: Branch) =>
     index < firstIndex && nodes.every((node) => own.includes(node) || node.history.index < firstIndex - 1);
   const all = holders.map((file) => file.epoch);
-  const ofLive = all.filter((epoch) => live.some(mayHave({ epoch, index })));
+  // A store that has forgotten the entry's epoch may still know that of the file's first entry.
+  const ofLive = holders
+    .filter(({ epoch, firstIndex = index }) =>
+      live.some((branch) => mayHave(branch, epoch, index) && mayHave(branch, epoch, firstIndex)),
+    )
+    .map((file) => file.epoch);
   const [epoch, other] = new Set(ofLive.length === 0 && live.every(hasSkipped) ? all : ofLive);
   if (epoch === undefined) throw ambiguous(`only an abandoned history has entry ${index}`);
   if (other !== undefined) throw ambiguous(`several histories have entry ${index}`);
   return { epoch, index };
 }
 
-function mayHave({ epoch, index }: Position): (branch: Branch) => boolean {
-  return ({ nodes }) => {
-    const nearest = nodes.findLast(({ history }) => history.index >= index);
-    return nearest !== undefined && (epochAt(nearest.history, index) ?? epoch) === epoch;
-  };
+function mayHave({ nodes }: Branch, epoch: number, index: number): boolean {
+  const epochs = nodes.filter(({ history }) => history.index >= index).map(({ history }) => epochAt(history, index));
+  // A guessed origin can lack the epochs of a gap, which a later chain has filled.
+  return epochs.includes(epoch) || (epochs.length > 0 && epochs.at(-1) === undefined);
 }
 
 /** Throws unless the archive shows that it has every change up to the time. */
