@@ -7,7 +7,7 @@
  *
  * These numbers decide the outcomes of logged calls, so they never change.
  */
-import { idGapSince } from "../shared/id-gap.ts";
+import { idGapSince, ORIGIN_UNIX_MS } from "../shared/id-gap.ts";
 
 /** What distinguishes one epoch from the epochs of other copies. */
 export interface EpochOrigin {
@@ -40,7 +40,6 @@ export function clockIdAt(wallUnixMs: number): number {
   return (wallUnixMs - ORIGIN_UNIX_MS) * IDS_PER_MS;
 }
 
-const ORIGIN_UNIX_MS = 1_735_689_600_000;
 const IDS_PER_MS = 1_000;
 /** Beyond 40 bits, and before the end of January 2025. */
 const FIRST_ID_MIN = 2 ** 41;
