@@ -72,3 +72,20 @@ const situations = [
     "ERR_UNSUPPORTED unknown",
   ],
 ];
+
+test("a connection ends if it pauses behind a quiet call, whose cancel it could never read", () => {
+  useLimits({ flowAskAgainMs: 50, flowCloseLingerMs: 30, flowStallTimeoutMs: 100 });
+  const bytes = { readAheadBytes: 2000, queueBytesMax: 2000 };
+  const times = { handlerTimeoutMs: 20, stallTimeoutMs: 80 };
+  const flags = { refuses: false, setsUp: false, endsLookAlike: false, canDisconnect: true };
+  const server = { inFlightMax: 1, capacity: 1, ...bytes, ...times, ...flags };
+  const world = new World({ link: "declared", inFlightMax: 4, reconnects: false, setsUp: false, server }, () => {});
+  const script = `call 0, deliverRequest 0, deliverAnswers 0, call 82, deliverRequest 0, deliverRequest 0, call 61, work 0,
+    deliverAnswers 0, work 79, call 0, call 59, deliverRequest 0, call 28, deliverRequest 0, sendPart 4, sendPart 94,
+    deliverRequest 0, sendPart 16, deliverRequest 0, sendPart 1, call 40, call 29, wait 31, call 29, call 40, wait 11`;
+  for (const step of script.split(",")) {
+    const [action, choice] = step.trim().split(" ");
+    world[action as "call"](Number(choice));
+  }
+  expect(() => world.finish()).not.toThrow();
+});

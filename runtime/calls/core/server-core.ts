@@ -490,7 +490,8 @@ export class ServerCore {
     const isFull = this.#canSend && !this.#effects.canWrite();
     if (isFull) this.#deadlines.reading = Math.min(this.#deadlines.reading, now + this.#settings.stallTimeoutMs);
     if (isFull || this.#requests.size === 0) this.#blockedAt = undefined;
-    else this.#blockedAt ??= now + this.#patienceMs;
+    else if (this.#blockedAt === undefined || (this.#blockedAt === Number.POSITIVE_INFINITY && this.#missesCancels))
+      this.#blockedAt = now + this.#patienceMs;
   }
 
   deadline(now: number): void {
@@ -502,7 +503,7 @@ export class ServerCore {
       this.#effects.abort(request, reason);
       this.fail(request, reason, now);
     }
-    if (this.#blockedAt !== undefined && now >= this.#blockedAt) this.#reportBlocked();
+    if (this.#blockedAt !== undefined && now >= this.#blockedAt) this.#handleBlocked(now);
     const action = this.#deadlines.due(now);
     const isBusy = this.#running.size + this.#requests.size > 0 || (this.#canSend && !this.#effects.isFlushed());
     const problem = action && isBusy ? this.#deadlines.problem(now, this.#settings.stallTimeoutMs) : undefined;
@@ -512,9 +513,17 @@ export class ServerCore {
     this.advance(now);
   }
 
-  /** The connection stays open, because the handlers may only be slow, and closing would drop the waiting messages. */
-  #reportBlocked(): void {
+  /** Whether the input pauses until a quiet call ends, although the cancel that would end it may be unread. */
+  get #missesCancels(): boolean {
+    if (!this.isOpen || this.#waitingBytes <= this.#settings.readAheadBytes) return false;
+    const running = this.#running.toArray();
+    return running.length > 0 && running.every(({ flow, isOver }) => flow?.isQuiet && flow.cancel && !isOver);
+  }
+
+  /** The connection stays open if the handlers may only be slow, because closing would drop the waiting messages. */
+  #handleBlocked(now: number): void {
     this.#blockedAt = Number.POSITIVE_INFINITY;
+    if (this.#missesCancels) this.#cut(this.#overflow("wait behind quiet calls, whose cancels cannot be read"), now);
     if (!this.isOpen) return;
     const types = new Set(this.#running.toArray().map(({ message }) => message.type));
     const problem = `requests have waited ${this.#patienceMs} ms for the handlers of ${[...types].join(", ")}`;
