@@ -489,8 +489,9 @@ export class ServerCore {
     this.#effects.setReading?.(hasCapacity && !this.#mustReset);
     const isFull = this.#canSend && !this.#effects.canWrite();
     if (isFull) this.#deadlines.reading = Math.min(this.#deadlines.reading, now + this.#settings.stallTimeoutMs);
-    if (isFull || this.#requests.size === 0) this.#blockedAt = undefined;
-    else if (this.#blockedAt === undefined || (this.#blockedAt === Number.POSITIVE_INFINITY && this.#missesCancels))
+    const missesCancels = this.#missesCancels;
+    if ((isFull && !missesCancels) || this.#requests.size === 0) this.#blockedAt = undefined;
+    else if (this.#blockedAt === undefined || (this.#blockedAt === Number.POSITIVE_INFINITY && missesCancels))
       this.#blockedAt = now + this.#patienceMs;
   }
 
@@ -516,8 +517,9 @@ export class ServerCore {
   /** Whether the input pauses until a quiet call ends, although the cancel that would end it may be unread. */
   get #missesCancels(): boolean {
     if (!this.isOpen || this.#waitingBytes <= this.#settings.readAheadBytes) return false;
+    if (this.#running.placesOfPeer < this.#settings.inFlightMax) return false;
     const running = this.#running.toArray();
-    return running.length > 0 && running.every(({ flow, isOver }) => flow?.isQuiet && flow.cancel && !isOver);
+    return running.every(({ flow }) => flow?.isQuiet) && running.some(({ flow }) => flow?.cancel);
   }
 
   /** The connection stays open if the handlers may only be slow, because closing would drop the waiting messages. */

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 )
 
 // callSession is the server's side of one connection.
@@ -42,6 +43,8 @@ type callSession struct {
 	waitingBytes int // of the queue, with the further requests of its calls
 	unreadBytes  int // of further requests that running handlers have not taken
 	pushedBytes  int
+
+	blocked *time.Timer // runs while missesCancels holds and no request starts
 
 	isInBatch, isPaused, hasSpareWorker bool
 	callEnding
@@ -240,8 +243,11 @@ func (s *callSession) enqueue(r *callRequest) {
 
 // advance starts what can start, and moves toward the end if that is due.
 func (s *callSession) advance() {
+	hasStarted := false
 	for s.startNext() {
+		hasStarted = true
 	}
+	s.limitPause(hasStarted)
 	if s.phase != callPhaseOpen {
 		s.moveTowardEnd()
 	}
@@ -257,8 +263,7 @@ func (s *callSession) startNext() bool {
 	r := s.queue.all()[0]
 	isBehindGap := r.flow.isInOrder() && (s.hasGap || r.isBehindGap)
 	needsHandler := !isBehindGap && r.verdict == nil && r.kind != callKindReceipt
-	places := len(s.running) - min(s.stopping, callStoppingMax)
-	if (r.flow.isInOrder() && s.inOrder != nil) || (needsHandler && places >= s.server.settings.InFlightMax) {
+	if (r.flow.isInOrder() && s.inOrder != nil) || (needsHandler && !s.hasPlace()) {
 		return false
 	}
 	s.queue.pop()
@@ -276,6 +281,10 @@ func (s *callSession) startNext() bool {
 		s.drop(r)
 	}
 	return true
+}
+
+func (s *callSession) hasPlace() bool {
+	return len(s.running)-min(s.stopping, callStoppingMax) < s.server.settings.InFlightMax
 }
 
 func (s *callSession) start(r *callRequest) {

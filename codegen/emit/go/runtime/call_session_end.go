@@ -152,6 +152,38 @@ func (s *callSession) lose() {
 	s.renew()
 }
 
+// callPatience is how long a connection may pause until a quiet call ends.
+const callPatience = time.Minute
+
+// missesCancels reports whether the input pauses until a quiet call ends, although the cancel that would end it may be unread.
+func (s *callSession) missesCancels() bool {
+	return s.waitingBytes > s.server.settings.QueueBytesMax && s.mustPause() && !s.hasPlace() &&
+		!slices.ContainsFunc(s.running, func(r *callRequest) bool { return r.flow == nil || !r.flow.isQuiet }) &&
+		slices.ContainsFunc(s.running, func(r *callRequest) bool { return r.flow.cancel != nil })
+}
+
+// limitPause gives the peer up if its cancels stay unread for too long.
+func (s *callSession) limitPause(hasProgressed bool) {
+	missesCancels := s.missesCancels()
+	if s.blocked != nil && (hasProgressed || !missesCancels) {
+		s.blocked.Stop()
+		s.blocked = nil
+	}
+	if s.blocked != nil || !missesCancels {
+		return
+	}
+	var timer *time.Timer
+	timer = time.AfterFunc(callPatience, func() {
+		s.step(func() {
+			if s.blocked == timer {
+				s.report(s.overflow("wait behind quiet calls, whose cancels cannot be read"))
+				s.lose()
+			}
+		})
+	})
+	s.blocked = timer
+}
+
 // runOutOfTime ends the calls of a closing server. Their handlers are cancelled, and nobody waits for them.
 func (s *callSession) runOutOfTime() {
 	isBusy := s.canSend() && (s.unfinished > 0 || !s.queue.isEmpty() || !s.link.isFlushed())

@@ -21,6 +21,8 @@ MESSAGES_PER_TURN = 256
 """Messages that an iterator gives in a row before timers and other connections get their turn."""
 LINGER_SECONDS = 1.0
 """How long a connection that is closing waits for the peer's end."""
+PATIENCE_SECONDS = 60.0
+"""How long a connection may pause until a quiet call ends."""
 
 type Outcome = Literal["not-applied", "unknown"]
 type CallErrorCode = Literal[

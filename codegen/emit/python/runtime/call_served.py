@@ -21,6 +21,7 @@ from .call_flows import (
     LINGER_SECONDS,
     MESSAGE_OVERHEAD_BYTES,
     MESSAGES_PER_TURN,
+    PATIENCE_SECONDS,
     UNREAD_BYTES_MAX,
     Calls,
     Flow,
@@ -67,7 +68,7 @@ class Served:
         self._in_order: Request | None = None
         self._waiting_bytes = self._unread_bytes = self._pushed_bytes = 0
         self._alarm = Alarm(self._check_times, lambda: link.read_count)
-        self._cut_at = self._reset_at = math.inf
+        self._cut_at = self._reset_at = self._blocked_until = math.inf
         self._is_hook_due = service.on_connect is not None
         self._takes_one_way = self._is_reading = True
         self._is_ending = self._is_lost = self._has_dropped = self._has_peer_ended = self._is_advancing = False
@@ -233,6 +234,8 @@ class Served:
         else:
             upload.add(message, size, flow.is_end(message))
             self._count_upload(request, size)
+            if upload.unread_bytes > UNREAD_BYTES_MAX and request.due_at == math.inf and request in self._running:
+                self._start_clock(request)
             return
         self._report(error)
         self._interrupt(request, "failed")
@@ -276,6 +279,20 @@ class Served:
         has_capacity = self._waiting_bytes <= self._service.queue_bytes_max and self._unread_bytes <= UNREAD_BYTES_MAX
         if has_capacity != self._is_reading and not self._has_dropped:
             self._set_reading(has_capacity)
+        if has_capacity or not self._misses_cancels():
+            self._blocked_until = math.inf
+        elif self._blocked_until == math.inf:
+            self._blocked_until = self._loop.time() + PATIENCE_SECONDS
+            self._alarm.set(self._blocked_until)
+
+    def _misses_cancels(self) -> bool:
+        """Whether the input pauses until a quiet call ends, although the cancel that would end it may be unread."""
+        service, running = self._service, self._running
+        is_paused = self._link.is_stream and self._waiting_bytes > service.queue_bytes_max
+        if not is_paused or len(running) < service.in_flight_max:
+            return False
+        are_quiet = all(one.flow and one.flow.is_quiet for one in running)
+        return are_quiet and any(one.flow and one.flow.stop for one in running)
 
     def _set_reading(self, is_reading: bool) -> None:
         if self._link.is_stream and not self._is_lost:
@@ -294,6 +311,7 @@ class Served:
             return False
         self._queue.popleft()
         self._waiting_bytes -= request.size
+        self._blocked_until = math.inf
         if needs_handler:
             self._start(request)
         elif is_dropped:
@@ -325,9 +343,13 @@ class Served:
             self._start_clock(request)
 
     def _start_clock(self, request: Request) -> None:
-        if request.flow is None or not request.flow.is_quiet:
+        """A quiet call has a time limit only for stopping, and while its unread requests pause the connection."""
+        is_pausing = request.upload is not None and request.upload.unread_bytes > UNREAD_BYTES_MAX
+        if request.flow is None or not request.flow.is_quiet or request.is_over or is_pausing:
             request.due_at = self._loop.time() + self._service.handler_timeout
             self._alarm.set(request.due_at)
+        else:
+            request.due_at = math.inf
 
     async def _run(self, request: Request) -> None:
         flow, service, task = request.flow, self._service, asyncio.current_task()
@@ -463,9 +485,13 @@ class Served:
                     PeerError("ERR_PEER_STALLED", "the connection closes, and its calls have run out of time")
                 )
             self._cut()
+        if self._blocked_until <= now:
+            self._report(self._overflow("wait behind quiet calls, whose cancels cannot be read"))
+            self._cut()
         if self._reset_at <= now:
             self._cut()
-        self._alarm.set(min([self._cut_at, self._reset_at, *(request.due_at for request in self._running)]))
+        own_times = (self._cut_at, self._reset_at, self._blocked_until)
+        self._alarm.set(min([*own_times, *(request.due_at for request in self._running)]))
 
     def _abandon(self, request: Request) -> None:
         """Frees the place of a handler that may never stop."""

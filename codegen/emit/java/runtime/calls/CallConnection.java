@@ -31,7 +31,7 @@ final class CallConnection<A> implements CallLink.Events {
     CLOSED
   }
 
-  /** How long other calls may delay the close that tells of a failed call. */
+  /** How long other calls may delay the close that tells of a failed call, or the reading of their own cancels. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   final CallLink link;
@@ -75,6 +75,7 @@ final class CallConnection<A> implements CallLink.Events {
   private long cutAt = CallMonitor.NEVER;
   private long closeAt = CallMonitor.NEVER;
   private long resetAt = CallMonitor.NEVER;
+  private long blockedUntil = CallMonitor.NEVER;
 
   CallConnection(CallService<A> service, CallLink link) {
     this.link = link;
@@ -378,6 +379,13 @@ final class CallConnection<A> implements CallLink.Events {
   private void updateReading() {
     long readAhead = protocol.hasFollowUps() ? options.queueBytesMax : 0;
     link.setReading(waitingBytes() <= readAhead && followUps.unreadBytes <= CallLimits.UNREAD_BYTES_MAX);
+    // The cancel that would free a place may be unread.
+    if (waitingBytes() <= readAhead || !link.isStream() || !canSend() || !handlers.awaitCancel()) {
+      blockedUntil = CallMonitor.NEVER;
+    } else if (blockedUntil == CallMonitor.NEVER) {
+      blockedUntil = CallMonitor.now() + PATIENCE_NANOS;
+      monitor.wakeAt(blockedUntil);
+    }
   }
 
   private void startWaiting() {
@@ -389,6 +397,7 @@ final class CallConnection<A> implements CallLink.Events {
         return;
       }
       queueBytes -= queue.remove().arrival.bytes();
+      blockedUntil = CallMonitor.NEVER;
       if (needsHandler) {
         followUps.handlerStarts(next);
         handlers.start(next);
@@ -619,6 +628,10 @@ final class CallConnection<A> implements CallLink.Events {
       boolean isBusy = !handlers.isEmpty() || !queue.isEmpty() || canSend() && !link.isFlushed();
       cut(isBusy ? new CallPeerException(Code.ERR_PEER_STALLED, problem, null) : null);
     }
+    if (now >= blockedUntil) {
+      blockedUntil = CallMonitor.NEVER;
+      cut(overflow("wait behind quiet calls, whose cancels cannot be read"));
+    }
     if (now >= closeAt) {
       closeAt = CallMonitor.NEVER;
       dropQueue();
@@ -629,7 +642,7 @@ final class CallConnection<A> implements CallLink.Events {
       resetAt = CallMonitor.NEVER;
       release(true);
     }
-    monitor.wakeAt(Math.min(cutAt, Math.min(closeAt, resetAt)));
+    monitor.wakeAt(Math.min(Math.min(cutAt, blockedUntil), Math.min(closeAt, resetAt)));
     advance();
   }
 

@@ -36,6 +36,12 @@ final class CallHandlers<A> {
     return running.size() - Math.min(stopping, STOPPING_MAX) < options.inFlightMax;
   }
 
+  /** Whether quiet calls hold all places, so that perhaps only a cancel frees one. */
+  boolean awaitCancel() {
+    return !hasPlace() && running.stream().allMatch(CallRequest::isQuiet)
+        && running.stream().anyMatch(request -> request.flow.cancel != null);
+  }
+
   boolean isRunning(Kind kind) {
     return alone != null && alone.kind == kind;
   }
