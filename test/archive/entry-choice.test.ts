@@ -39,3 +39,21 @@ test("a rival's entry does not pass for one whose epoch the service has forgotte
   ]);
   expect(() => planRestore(tree, { index: 7 })).toThrow("only an abandoned history has entry 7");
 });
+
+test("a time before two histories have parted gives their common entry", () => {
+  const chains = [
+    chain(2, "rival", 9, snapshot(4, 1)),
+    chain(1, "a", 2, [...snapshot(2, 1), log(3, 4, 1, 1), log(5, 6, 1, 1)]),
+  ];
+  const listed = chains.map((files) => ({ ...files, origin: undefined }));
+  const tree = historyTree(withGuessedOrigins(listed, new Map()));
+  expect(planRestore(tree, { atUnixMs: timeOf(4) + 1 })?.snapshot.index).toBe(4);
+  expect(() => planRestore(tree, { atUnixMs: timeOf(5) })).toThrow("both have that time");
+});
+
+test("a time among first entries whose clock was ahead is refused with that reason", () => {
+  const setBack = `log-000000000003-6-1-1-${timeOf(3)}-${timeOf(-100)}`;
+  const listed = [{ ...chain(1, "a", 2, [...snapshot(2, 1), setBack]), origin: undefined }];
+  const tree = historyTree(withGuessedOrigins(listed, new Map()));
+  expect(() => planRestore(tree, { atUnixMs: timeOf(-101) })).toThrow("from 2 on, whose clock was ahead");
+});

@@ -13,6 +13,13 @@ export function noSuchState(): Error {
   return new InvalidArgumentError("the archive has no state for that entry or time; --list shows what it has");
 }
 
+export function beginsLater(ahead: Point | undefined): Error {
+  if (ahead === undefined) return noSuchState();
+  return new InvalidArgumentError(
+    `that time may lie among the first entries, from ${ahead.index} on, whose clock was ahead. Choose such an entry by its number`,
+  );
+}
+
 export function ambiguous(problem: string): Error {
   return new InvalidArgumentError(
     `the archive has no single answer, because ${problem}: see hawser restore ARCHIVE --list, and restore with --chain NAME --take-over. The last event backupBegan in a server's log names its newest chain`,

@@ -19,6 +19,8 @@ export function restorableSpans(tree: HistoryTree, unusable: ReadonlySet<string>
   const edges = [
     ...[...known.values()].flat().flatMap(({ fromUnixMs, toUnixMs }) => [fromUnixMs, toUnixMs + 1]),
     ...timelines.flatMap(({ claims }) => claims.flatMap(([from, to]) => [from, to + 1])),
+    // Two histories can part at any entry.
+    ...timelines.flatMap(({ periods, toUnixMs }) => [...periods.map(({ start }) => start.atUnixMs), toUnixMs + 1]),
   ];
   const times = [...new Set(edges)].sort((a, b) => a - b);
   const pieces = times.flatMap((fromUnixMs, position) => {

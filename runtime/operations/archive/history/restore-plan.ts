@@ -3,8 +3,17 @@ import type { Position } from "../../../../generated/chain-origin/messages.ts";
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
 import { lastFileOf } from "../names.ts";
 import { type LeaderChange, leaderChangesIn } from "./code-changes.ts";
-import { ambiguous, broken, endsEarlier, flawed, noSuchState, severalLive, sharedTime } from "./refusals.ts";
-import { claiming, hiddenAfter, type Period, timelinesOf } from "./timeline.ts";
+import {
+  ambiguous,
+  beginsLater,
+  broken,
+  endsEarlier,
+  flawed,
+  noSuchState,
+  severalLive,
+  sharedTime,
+} from "./refusals.ts";
+import { claiming, hiddenAfter, hiddenAtStart, type Period, periodOf, timelinesOf } from "./timeline.ts";
 import { type Trail, trailsIn } from "./trail.ts";
 import { type Branch, type ChainOrigin, epochAt, type HistoryTree, historyTree } from "./tree.ts";
 
@@ -121,8 +130,8 @@ function periodAt(tree: HistoryTree, atUnixMs: number, { chain, acceptsEnd }: Wa
   if (claims.length > 1) throw sharedTime(claims);
   const timeline =
     claims[0] ?? begun.filter(({ toUnixMs }) => toUnixMs < atUnixMs).sort((a, b) => b.toUnixMs - a.toUnixMs)[0];
-  const period = timeline?.periods.findLast(({ start }) => start.atUnixMs <= atUnixMs);
-  if (timeline === undefined || period === undefined) throw noSuchState();
+  const period = timeline && periodOf(timeline, atUnixMs);
+  if (timeline === undefined || period === undefined) throw beginsLater(hiddenAtStart(timelines));
   if (period.flaw !== undefined) throw flawed(period);
   if (atUnixMs <= timeline.toUnixMs) return period;
   const lastIndex = timeline.branch.end?.index ?? 0;

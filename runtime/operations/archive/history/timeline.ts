@@ -41,8 +41,30 @@ export function hiddenAfter(timelines: readonly Timeline[], atUnixMs: number): P
     .find((mark) => mark.atUnixMs > atUnixMs);
 }
 
+/** An entry before the first that a time finds. Its clock was ahead, so those that follow it can have any time. */
+export function hiddenAtStart(timelines: readonly Timeline[]): Point | undefined {
+  return timelines
+    .flatMap(({ branch, periods: [first] }) => marksOf(branch).filter(({ index }) => index < (first?.start.index ?? 0)))
+    .at(0);
+}
+
+export function periodOf({ periods }: Timeline, atUnixMs: number): Period | undefined {
+  return periods.findLast(({ start }) => start.atUnixMs <= atUnixMs);
+}
+
+/** Histories that had not parted yet count as one. */
 export function claiming(timelines: readonly Timeline[], atUnixMs: number): readonly Timeline[] {
-  return timelines.filter(({ claims }) => claims.some(([from, to]) => from <= atUnixMs && atUnixMs <= to));
+  const all = timelines.filter(({ claims }) => claims.some(([from, to]) => from <= atUnixMs && atUnixMs <= to));
+  return all.length > 1 && haveSameEntry(all, atUnixMs) ? all.slice(0, 1) : all;
+}
+
+function haveSameEntry(timelines: readonly Timeline[], atUnixMs: number): boolean {
+  const entries = timelines.map((timeline) => {
+    const period = periodOf(timeline, atUnixMs);
+    if (period === undefined || period.lastIndex > period.start.index || atUnixMs > timeline.toUnixMs) return undefined;
+    return `${period.start.epoch} ${period.start.index} ${period.start.atUnixMs}`;
+  });
+  return entries.every((entry) => entry !== undefined && entry === entries[0]);
 }
 
 function claimsOf(own: Omit<Timeline, "claims">, all: readonly (typeof own)[]): Timeline["claims"] {
