@@ -88,7 +88,10 @@ function migrationsOf(site: Site, fault: Fault | undefined): readonly Migration[
   const noBan = (user: unknown) => history.write("Ban", { user, scope: BAN_SCOPE, debt: 0 }, release);
   const copyBack: Step = ({ user }, context) =>
     moveBack(context.tables[target]?.get(BAN_SCOPE, user) ?? noBan(user), context);
-  if (kind === "copy") return [{ name, table: source, fills, steps: { up: move, down: copyBack } }];
+  // If another edit removes data, the step must say what becomes of its row.
+  const isAlone = history.plan.edits.every((other) => other === edit || other.release !== release);
+  const copy: Step = (row, context) => move(row, context) ?? (isAlone ? undefined : row);
+  if (kind === "copy") return [{ name, table: source, fills, steps: { up: copy, down: copyBack } }];
   return [
     { name, table: source, fills, steps: { up: move, down() {} } },
     { name: `${name}Back`, table: target, steps: { down: moveBack } },

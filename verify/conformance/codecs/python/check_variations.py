@@ -39,9 +39,17 @@ def problem_of_variations(case: dict[str, Any], frame: bytes) -> str | None:
             read = decode(written)[0] if versions else decode(written)
         except package.WireError as error:
             return f"is written as {written.hex()} with {type(new)} in it, which the decoder refuses: {error}"
+        if versions and is_substituted(package, new):
+            continue
         if is_equivalent or not is_equal(changed, read, getattr(package, "SCALES", {}).values()):
             return f"is written as {written.hex()} with {type(new)} in it, and read as {read}"
     return None
+
+
+def is_substituted(package: Any, value: Any) -> bool:
+    """Whether it is the number of an enum value with `olderAs`. The vectors check what is written for those."""
+    tables = [table for name, table in vars(package.codec).items() if name.startswith("_OLDER")]
+    return isinstance(value, int) and any(value in table for table in tables)
 
 
 if __name__ == "__main__":
