@@ -133,6 +133,10 @@ export function encodedResult({ workResult }: ClientCodec, jobType: string, resu
   // An error would pass for a result without fields, and its job would count as done.
   if (type && isError(result))
     throw new InvalidArgumentError(`${jobType} returned an error: throw it to fail the attempt`, { cause: result });
+  // So would a failed request. The tag also fits the responses of libraries.
+  const response = result as { readonly [Symbol.toStringTag]?: string; ok: boolean; status: number } | undefined;
+  if (type && response?.[Symbol.toStringTag] === "Response" && !response.ok)
+    throw new InvalidArgumentError(`${jobType} returned an error: throw for the status ${response.status}`);
   const value = workResult?.ignored?.includes(jobType) ? undefined : result;
   return encoded(workResult, type ? withSoleAnswer(type, value) : value, "workResult");
 }

@@ -42,10 +42,12 @@ test("a command that returns an error changes nothing, but one of format 5 repla
   expect([...(server.inspect()?.rows("payments") ?? [])]).toEqual([{ id: 1 }]);
 });
 
-test.each([
+test.each<[string, unknown, string?]>([
   ["an error", new Error("the provider is down")],
   ["an error of another realm", runInNewContext("new Error('the provider is down')")],
-])("a job whose worker returns %s is not done", async (_, error) => {
+  ["a response with the status 500", new Response(null, { status: 500 })],
+  ["a response with the status 204", new Response(null, { status: 204 }), "done"],
+])("a job whose worker returns %s", async (_, error, end = "Mail returned an error") => {
   const build = await new Project("service: post\ncommands: { Send: {} }\njobs: { Mail: {} }\n").build();
   const ends: string[] = [];
   const Send = (_: unknown, { jobs }: Untyped) => void jobs.add({ type: "Mail" });
@@ -57,7 +59,7 @@ test.each([
   onTestFinished(() => client.$client.disconnect());
   await client.send();
   await expect.poll(() => ends[0]).toBeDefined();
-  expect(ends[0]).toContain("Mail returned an error");
+  expect(ends[0]).toContain(end);
 });
 
 test.each<[string, (jobs: Untyped) => unknown]>([
