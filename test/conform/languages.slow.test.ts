@@ -126,3 +126,13 @@ describe("custom functions", () => {
     expect(exitCode).toBe(1);
   });
 });
+
+test.skipIf(lacks("python3", "--version"))("Python fails if frame_length is wrong for a cut frame", async () => {
+  const schema = join(root, "examples/ping/ping.yaml");
+  const out = newDirectory();
+  await runHawser(["generate", schema, "--out", out, "--emit", "python"]);
+  const codec = join(out, "ping/codec.py");
+  const right = "    if len(data) < 2:\n        return None\n";
+  writeFileSync(codec, readFileSync(codec, "utf8").replace(right, "    if len(data) < 2:\n        return 1\n"));
+  expect((await conform(schema, "python", "--generated", out)).printed).toContain("not 1, if 0 have arrived");
+});

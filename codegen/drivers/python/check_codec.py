@@ -51,14 +51,23 @@ def problem_of(case: dict[str, Any]) -> str | None:
         return f"is read as {found}, expected {message}"
     if case.get("decodeOnly"):
         return None
-    if length_of is not None and length_of(frame + frame) != len(frame):
-        return f"has {len(frame)} bytes, not {length_of(frame + frame)}"
+    if length_of is not None and (problem := problem_of_length(length_of, frame)):
+        return problem
     try:
         written = encode(read, *versions)
     except package.WireError as error:
         return f"{found} is not written: {error}"
     if written != frame:
         return f"{found} is written as {written.hex()}, expected {frame.hex()}"
+    return None
+
+
+def problem_of_length(length_of: Callable[[bytes], int | None], frame: bytes) -> str | None:
+    """Only a cut frame may be too short to tell."""
+    for data in (frame + frame, frame, *(frame[:at] for at in range(min(len(frame), 64)))):
+        length = length_of(data)
+        if length != len(frame) and (length is not None or len(data) >= len(frame)):
+            return f"has {len(frame)} bytes, not {length}, if {len(data)} have arrived"
     return None
 
 
