@@ -57,3 +57,29 @@ test("a time among first entries whose clock was ahead is refused with that reas
   const tree = historyTree(withGuessedOrigins(listed, new Map()));
   expect(() => planRestore(tree, { atUnixMs: timeOf(-101) })).toThrow("from 2 on, whose clock was ahead");
 });
+
+test("an old archive does not guess from which history a backup file came", () => {
+  const chains = [
+    chain(3, "c", 20, [log(1_000, 1_000, 9, 10), ...snapshot(1_000, 10)]),
+    chain(2, "b", 10, [log(3, 4, 1, 3), ...snapshot(4, 3)]),
+    chain(1, "a", 2, [...snapshot(2, 1), log(3, 5, 1, 2)]),
+  ];
+  const listed = chains.map((files) => ({ ...files, origin: undefined }));
+  const tree = historyTree(withGuessedOrigins(listed, new Map([3, 10].map((epoch) => [epoch, "Restore"]))));
+  expect(() => planRestore(tree, { index: 4 })).toThrow("several histories have entry 4");
+});
+
+test("a rival's entry is refused if the service had written chains before it, and has forgotten its epoch", () => {
+  const common = { cause: "Leader", branchIndex: 0, restores: [], replaces: { rival: 7 } } as const;
+  const early = [{ epoch: 2, index: 1 }];
+  const remembered = Array.from({ length: EPOCHS_MAX }, (_, at) => ({ epoch: 81 - EPOCHS_MAX + at, index: 20 + at }));
+  const tree = historyTree([
+    { ...chain(3, "b", 90, snapshot(90, 80)), origin: { ...common, atUnixMs: 3, index: 90, epochs: remembered } },
+    { ...chain(2, "a", 6, snapshot(3, 2)), origin: { ...common, atUnixMs: 2, index: 3, epochs: early } },
+    {
+      ...chain(1, "rival", 3, [...snapshot(3, 2), log(4, 7, 2, 3)]),
+      origin: { ...common, atUnixMs: 1, index: 3, epochs: early, replaces: {} },
+    },
+  ]);
+  expect(() => planRestore(tree, { index: 7 })).toThrow("only an abandoned history has entry 7");
+});

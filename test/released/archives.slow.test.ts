@@ -5,7 +5,7 @@ import type { Chain, LogFile } from "../../runtime/operations/archive/names.ts";
 import { breaksIn } from "../../runtime/operations/archive/old-formats/restore-entries.ts";
 import { readTree } from "../../runtime/operations/archive/read-tree.ts";
 import { withIntactFiles } from "../../runtime/operations/archive/restore-run.ts";
-import { ArchiveModel, type Entry } from "../support/archive-model.ts";
+import { ArchiveModel, type Entry, lineOf } from "../support/archive-model.ts";
 import { tries } from "../support/effort.ts";
 import { describeWithReleasedSources, release020, release030, release040 } from "../support/released-code.ts";
 import { anySeed } from "../support/seed.ts";
@@ -56,8 +56,14 @@ function archiveTests(sources: () => string, planner?: "with origins"): void {
       ),
     );
 
-  function truthAt({ entries }: ArchiveModel, wanted: Wanted): string {
-    const entry = entries.findLast(({ atUnixMs }) => atUnixMs <= (wanted.atUnixMs ?? 0));
+  function truthAt({ entries, service, uploads }: ArchiveModel, wanted: Wanted): string {
+    const { index, atUnixMs } = wanted;
+    const isWanted = (own: Entry) =>
+      index === undefined ? uploads.some((upload) => upload.entries.includes(own)) : own.index === index;
+    const entry =
+      atUnixMs === undefined
+        ? lineOf(service.last).findLast(isWanted)
+        : entries.findLast((any) => any.atUnixMs <= atUnixMs);
     return `entry ${entry?.index} of epoch ${entry?.epoch}`;
   }
 

@@ -1,7 +1,7 @@
 /** Chooses the state and the files of a restore. */
 import type { Position } from "../../../../generated/chain-origin/messages.ts";
 import { InvalidArgumentError } from "../../../protocol/shared/errors.ts";
-import { lastFileOf } from "../names.ts";
+import { type Chain, lastFileOf } from "../names.ts";
 import { type LeaderChange, leaderChangesIn } from "./code-changes.ts";
 import {
   ambiguous,
@@ -95,7 +95,7 @@ function entryOf({ nodes, live }: HistoryTree, wanted: Wanted): Position | undef
     return live[0]?.end;
   }
   if (wanted.epoch !== undefined) return { epoch: wanted.epoch, index };
-  const holders = nodes.flatMap(({ snapshot, logs }): readonly (Position & { readonly firstIndex?: number })[] =>
+  const holders = nodes.flatMap(({ snapshot, logs }): readonly Holder[] =>
     snapshot?.index === index ? [snapshot] : logs.filter((log) => log.firstIndex <= index && index <= log.index),
   );
   if (holders.length === 0) throw noSuchState();
@@ -105,8 +105,8 @@ function entryOf({ nodes, live }: HistoryTree, wanted: Wanted): Position | undef
   const all = holders.map((file) => file.epoch);
   // A store that has forgotten the entry's epoch may still know that of the file's first entry.
   const ofLive = holders
-    .filter(({ epoch, firstIndex = index }) =>
-      live.some((branch) => mayHave(branch, epoch, index) && mayHave(branch, epoch, firstIndex)),
+    .filter((file) =>
+      live.some((branch) => mayHave(branch, file, index) && mayHave(branch, file, file.firstIndex ?? index)),
     )
     .map((file) => file.epoch);
   const [epoch, other] = new Set(ofLive.length === 0 && live.every(hasSkipped) ? all : ofLive);
@@ -115,10 +115,17 @@ function entryOf({ nodes, live }: HistoryTree, wanted: Wanted): Position | undef
   return { epoch, index };
 }
 
-function mayHave({ nodes }: Branch, epoch: number, index: number): boolean {
+/** A file that has an entry. */
+type Holder = Position & { readonly chain: Chain; readonly firstIndex?: number };
+
+function mayHave({ nodes, firstIndex }: Branch, { epoch, chain }: Holder, index: number): boolean {
   const epochs = nodes.filter(({ history }) => history.index >= index).map(({ history }) => epochAt(history, index));
   // A guessed origin can lack the epochs of a gap, which a later chain has filled.
-  return epochs.includes(epoch) || (epochs.length > 0 && epochs.at(-1) === undefined);
+  if (epochs.includes(epoch)) return true;
+  if (epochs.length === 0 || epochs.at(-1) !== undefined) return false;
+  // The store has forgotten the epoch. If it was writing chains before the entry, another store's file is a rival's.
+  const hadBegun = nodes.some(({ history }) => firstIndex <= history.index && history.index < index);
+  return !hadBegun || nodes.some((node) => node.chain === chain);
 }
 
 /** Throws unless the archive shows that it has every change up to the time. */

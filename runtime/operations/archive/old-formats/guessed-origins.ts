@@ -27,10 +27,11 @@ export function withGuessedOrigins(listed: readonly ListedChain[], breaks: Break
 /** The result describes the store at the chain's last file. `earlier` has the highest number first. */
 function guessedOrigin(files: ChainFiles, last: Point, earlier: readonly ChainNode[], breaks: Breaks): ChainOrigin {
   const { chain, snapshot, logs } = files;
-  const history = guessedHistory(files, last, earlier);
   // A leadership stays on one store, so only its first chain can follow a restore.
   const isFirstOfWriter = !earlier.some((other) => other.chain.writer === chain.writer);
   const restore = logs.findLast((log) => isFirstOfWriter && log.epoch !== log.epochBefore && breaks.has(log.epoch));
+  const restoreCause = restore && breaks.get(restore.epoch);
+  const history = guessedHistory(files, last, earlier, restoreCause === "Restore");
   const [before, beforeThat] = earlier;
   // Two live writers take turns. Two chains in a row from one of them mean that the other has stopped.
   const takesTurns = before?.chain.writer !== chain.writer && beforeThat?.chain.writer === chain.writer;
@@ -47,7 +48,7 @@ function guessedOrigin(files: ChainFiles, last: Point, earlier: readonly ChainNo
     replaces[other.chain.writer] = Math.max(replaces[other.chain.writer] ?? 0, other.history.index);
   }
   return {
-    cause: takesTurns ? "Rival" : ((restore && breaks.get(restore.epoch)) ?? "Leader"),
+    cause: takesTurns ? "Rival" : (restoreCause ?? "Leader"),
     atUnixMs: last === snapshot ? chain.beganAtUnixMs : Math.min(chain.beganAtUnixMs + SECOND_MS, last.atUnixMs),
     index: history.index,
     epochs: history.epochs,
@@ -58,7 +59,12 @@ function guessedOrigin(files: ChainFiles, last: Point, earlier: readonly ChainNo
 }
 
 /** Takes the epochs before the chain's files from an earlier chain. */
-function guessedHistory({ snapshot, logs }: ChainFiles, last: Point, earlier: readonly ChainNode[]): History {
+function guessedHistory(
+  { snapshot, logs }: ChainFiles,
+  last: Point,
+  earlier: readonly ChainNode[],
+  isRestored: boolean,
+): History {
   const seen: Position[] = logs.flatMap(({ epochBefore, epoch, firstIndex }) => [
     { epoch: epochBefore, index: firstIndex - 1 },
     { epoch, index: firstIndex },
@@ -68,7 +74,8 @@ function guessedHistory({ snapshot, logs }: ChainFiles, last: Point, earlier: re
   const isFirstEpoch = ({ epoch }: Position) => epoch === first.epoch;
   const known = earlier.find(({ history }) => history.epochs.some(isFirstEpoch))?.history;
   // After a gap nothing connects the chain with the one before it, but it most likely continues that one.
-  const previous = earlier[0]?.history;
+  // A backup file can come from any history.
+  const previous = isRestored ? undefined : earlier[0]?.history;
   const afterGap = previous !== undefined && previous.index < first.index ? previous : undefined;
   const inherited = known?.epochs.slice(0, known.epochs.findIndex(isFirstEpoch) + 1) ?? afterGap?.epochs ?? [];
   const all = [...inherited, ...seen];
