@@ -83,3 +83,15 @@ test("a rival's entry is refused if the service had written chains before it, an
   ]);
   expect(() => planRestore(tree, { index: 7 })).toThrow("only an abandoned history has entry 7");
 });
+
+test("in an old archive, a copy's chain does not hide the restore that the service began with", () => {
+  const chains = [
+    chain(4, "b", 12, snapshot(9, 3)),
+    chain(3, "copy", 9, [log(9, 9, 3, 4), ...snapshot(9, 4)]),
+    chain(2, "b", 4, [log(3, 9, 1, 3), ...snapshot(4, 3)]),
+    chain(1, "a", 2, snapshot(2, 1)),
+  ];
+  const listed = chains.map((files) => ({ ...files, origin: undefined }));
+  const [newest] = withGuessedOrigins(listed, new Map([3, 4].map((epoch) => [epoch, "Restore"])));
+  expect(newest?.origin.branchIndex).toBe(3);
+});

@@ -81,10 +81,16 @@ function guessedHistory(
   const all = [...inherited, ...seen];
   const epochs = all.filter(({ epoch }, position) => epoch !== all[position - 1]?.epoch).slice(-EPOCHS_MAX);
   const parent = known ?? afterGap;
-  const index = parent?.restoreIndex ?? 0;
-  const sharesRestore =
-    parent !== undefined && index <= last.index && epochAt(parent, index) === epochAt({ epochs: all }, index);
-  return { index: last.index, epochs, restoreIndex: sharesRestore ? index : 0 };
+  // The parent may be a copy, whose own restore hides an earlier one that both share.
+  const sharesRestore = ({ history }: ChainNode) => {
+    const epoch = epochAt(history, history.restoreIndex);
+    const isSame = epoch === epochAt({ epochs: all }, history.restoreIndex);
+    return history.restoreIndex <= last.index && isSame && (epoch !== undefined || history === parent);
+  };
+  const restoreIndex = earlier
+    .filter(sharesRestore)
+    .reduce((top, { history }) => Math.max(top, history.restoreIndex), 0);
+  return { index: last.index, epochs, restoreIndex };
 }
 
 /** A leader that finds the archive empty numbers its chains from 1 again, and the former files may come back. */
