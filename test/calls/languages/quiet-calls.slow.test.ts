@@ -1,7 +1,8 @@
 /** A quiet call has no time limit, but must not hang a connection that has stopped reading. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, test } from "vitest";
+import { setTimeout as delay } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
 import type { CommandOutput } from "../../../cli/command.ts";
 import type { Message } from "../../../cli/conform/calls/family-messages.ts";
 import { longest, Material } from "../../../cli/conform/calls/material.ts";
@@ -61,3 +62,24 @@ describe.concurrent.for(languages)("%s", { timeout: 400_000 }, (language) => {
     await stage.server.expect({ event: "error", code: "ERR_PEER_HANDLER" });
   });
 });
+
+test.skipIf(isMissing.python)(
+  "Python does not time a handler that waits for its peer",
+  { timeout: 120_000 },
+  async () => {
+    using cleanup = new DisposableStack();
+    const { stage, material, flowNamed } = await stageOf("python", cleanup);
+    await stage.serve({ handlerTimeoutMs: 1_000 });
+    const copy = flowNamed("copy");
+    const { call, id } = await stage.call(copy);
+    stage.client.stream.pause();
+    const hex = material.answers.hex(longest(material.answers, copy.partial));
+    stage.server.tell({ action: "answer", call, hex, count: 100_000_000 });
+    await stage.server.countAtRest(call);
+    const chunk = longest(material.requests, copy.more);
+    await stage.client.send(...Array.from({ length: 9_000 }, (_, index) => inCall(copy, chunk, id, index)));
+    // Nothing shows that a time limit has not begun, so the test outlasts it.
+    await delay(3_000);
+    expect(stage.server.history.filter(({ event }) => event === "error")).toEqual([]);
+  },
+);

@@ -57,6 +57,8 @@ class Request:
     due_at = math.inf
     answer_count = 0
     is_over = False
+    is_sending = False
+    """Whether its handler waits for the peer to read."""
 
     def __init__(
         self, kind: Literal["call", "one-way", "hook", "question"], message: Any, version: int, size: int, peer: Any

@@ -345,7 +345,8 @@ class Served:
     def _start_clock(self, request: Request) -> None:
         """A quiet call has a time limit only for stopping, and while its unread requests pause the connection."""
         is_pausing = request.upload is not None and request.upload.unread_bytes > UNREAD_BYTES_MAX
-        if request.flow is None or not request.flow.is_quiet or request.is_over or is_pausing:
+        is_limited = request.flow is None or not request.flow.is_quiet or is_pausing
+        if request.is_over or (is_limited and not request.is_sending):
             request.due_at = self._loop.time() + self._service.handler_timeout
             self._alarm.set(request.due_at)
         else:
@@ -393,8 +394,9 @@ class Served:
                     continue
                 if not self._link.can_write:
                     # The time limit is for the handler, and not for a peer that reads slowly.
-                    request.due_at = math.inf
+                    request.is_sending, request.due_at = True, math.inf
                     await self._link.capacity()
+                    request.is_sending = False
                 self._start_clock(request)
                 if request.answer_count % MESSAGES_PER_TURN == 0:
                     await asyncio.sleep(0)
